@@ -26,3 +26,4 @@ bench:
 bench-thin:
 	@$(BENCH_BUILD) && $(MAKE) -s redoubt bench/pty bench/thinlink && \
 		REDOUBT=./redoubt BENCH_TOOLS=./bench '$(abs_srcdir)/bench/thin'
+EXTRA_DIST += bench/README

@@ -1,6 +1,12 @@
 #!/usr/bin/env -S python3 -B
 """Measures the write pause of undisturbed switchovers. Fails if a write is lost, or if a client sees anything but
-one closed connection. Timings are only printed. See docs/dev/testing.md."""
+one closed connection. Timings are only printed.
+
+The pause runs from the first waiting write of redis-py or ioredis until its connection is closed or the write is
+answered. A third writer uses eight connections in turn, so that first writes arrive in the middle of the pause.
+Measure on an idle machine, and with TMPDIR=/dev/shm unless the disk is to be part of the result: Sentinels and
+replicas sync their files within the pause.
+"""
 import statistics
 
 import runner

@@ -1,5 +1,14 @@
 #!/usr/bin/env -S python3 -B
-"""Switchovers on busy servers that others operate too. A seed draws each run. See docs/dev/testing.md."""
+"""Switchovers on busy servers that others operate too. A seed draws each run.
+
+A seed draws the servers' state (states.py), the passwords, the network, and a second operator or a fault. Seeds 1 to
+60 have every state for every kind. seeded_rules.py adds rules for the rewritten files, the reported pause, the keys
+of an open slot, two writable masters, the operator who must yield, and the decision to wait or refuse. Use at most
+two jobs per idle core, because the reported pause must be within 0.3 s of the measured one.
+
+Two races can fail a run. An operator whose first connection is closed by the other's switchover gets status 3 instead
+of a refusal. And the lab expects a wait or refusal for a busy replica even if redoubt promotes the other one.
+"""
 import collections
 import random
 

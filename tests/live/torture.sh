@@ -2,7 +2,12 @@
 # tests/live/torture.sh [SECONDS] [SEED]: random keys, sizes and faults on a running demo, with real applications beside it.
 # Storms, in which everything happens at once, alternate with single incidents, in which a script follows the advice. At
 # the end: it lives, no sanitizer has spoken, what a screen said agrees with what the clients felt, no advice did harm, it
-# leaves on q with status 0 and no process behind. docs/dev/testing.md has KINDS, INCIDENTS, STORM and CALM.
+# leaves on q with status 0 and no process behind. torture/oncall.py and torture/verdict.py define the failures.
+# Needs python3-redis, python3-celery and node. A failed run, or any with KEEP_WORK=1, keeps its directory, where flagged/
+# and listed/ have a file for each moment, with the command that replays it.
+#   KINDS        the demos, which share the time; default: sentinel cluster all
+#   INCIDENTS    names of torture/incidents.py, in this order; default: all, shuffled by the seed
+#   CALM, STORM  seconds of each phase, by default 180 and 40; 0 leaves it out
 # Run by hand on a build with --enable-sanitizers; ./check leaves it out.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317

@@ -1,4 +1,17 @@
-"""Draws a day from a seed, and reads its text file. docs/dev/testing.md describes the file."""
+"""Draws a day from a seed, and reads its text file.
+
+  kind cluster
+  size 45
+  after 8 crash 40 master 1
+  during 5 suspend 20
+
+Settings come first; SETTINGS has their defaults. "size" is the duration of a load or save in seconds. "access peers"
+admits only the Sentinels, or else one data node. With "traffic expiring", keys expire and no client writes.
+
+Each further line has a delay, an event from day_events.py, its duration, and optionally a role and a group. With
+"during", the delay counts from the previous line's start. With "after", it counts from the end of all earlier events,
+plus up to 30 s for loads and resyncs. If another event uses the server, the event takes another one or waits.
+"""
 import random
 from collections import namedtuple
 

@@ -3,6 +3,28 @@
   days.py --output DIR 1-48            draw these seeds
   days.py --output DIR my.day          run a day's file
   days.py --output DIR                 judge the days in DIR again, without servers
+
+About every 20 s the operator opens f, and in turn opens c or runs a new redoubt, which must agree with the dashboard.
+The screen must be calm once everything has settled, and a backup needs a reason for doubt. With limited access, a
+claim may trail by 10 s more, and a fault must show only once a peer reports it. A day is not judged if a sample was
+more than 1.5 s late; then lower --jobs. The classes of violation are:
+
+  false, missing  a false or missing statement of state
+  calm            a false OK, or a false "clients can write"
+  dialog          a false statement in f or c; dialogs are stored as text, so only a new run shows a fix
+  order           a needless order or step
+  harm            a ready step that interrupts a clean shutdown, or a master that lost nothing
+  loss            a verdict that contradicts the acknowledged writes
+  layout          a sentence that is cut off
+  promise         a failover that contradicts the last verdict on readiness, or its dialog
+  remedy, delay   f does not restore writes within 90 s, or is over 3 s slower than the plain command
+
+With --with ending=kill-master, a day ends by killing the master, and in standalone replication promoting redoubt's
+candidate. The failover has worked if a new master accepts a write within 90 s, and has all earlier ones.
+
+With --with remedy=f, a day has one fault of day_sickness.py, and the operator confirms the preselected mode, then the
+one that the dialog offers next. Run remedy=command first, in which the operator sends the plain command. These days
+are judged by their writes, not their frames. Any 27 consecutive seeds have each fault in each kind of deployment.
 """
 import argparse
 import json

@@ -1,6 +1,17 @@
 """What really happens during a routine, according to the servers and the application. Nothing comes from redoubt.
 
-docs/dev/testing.md describes the file.
+NAME.truth has one change per line: seconds, subject, attribute and value. The servers are sampled five times a
+second. The subjects have these attributes:
+
+  operator    step; on a day also access, watches (no, anew or again), and the bastion's network
+  settings    replicas: the value of min-replicas-to-write
+  sampler     late: by how many seconds a sample can trail a change; 0.5 on a quiet machine
+  a server    role, phase (serving, slow, silent, starting from a file, loading a resync), master, link, lag in
+              seconds, slots, cluster state, ready for writes or votes, flagged down by a peer, the network to redoubt
+              and to its peers, member (replaced or removed), target, ip
+  a Sentinel  also its status of the master, master-N and status-N for further groups, and whether it runs a failover
+  shard-N,    writes: ok, delayed, failed, or acknowledged and later lost; their total. On a day also the master that
+  ioredis     clients find, and the seconds of acknowledged writes that are missing there
 """
 import math
 import threading

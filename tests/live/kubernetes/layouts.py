@@ -1,7 +1,11 @@
 """layouts.py LAYOUT: prints the pods, Services and Secrets that a chart or an operator creates for "cache".
 
-Names, labels, ports and variables are those of the rendered charts (see docs/dev/testing.md), or of the operators'
+Names, labels, ports and variables are those of the rendered charts, or of the operators'
 sources. The passwords come from the environment.
+
+The fixtures were compared with the pods that helm and kube-controller-manager create from Bitnami's redis 23.1.1
+(also with TLS), valkey 4.0.2, redis-cluster 13.0.5 and valkey-cluster 3.0.25, redis-ha 4.39.0, the official Valkey
+chart 0.11.0, and the HA manifest of Argo CD 3.6.0.
 """
 import json
 import os

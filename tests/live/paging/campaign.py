@@ -1,6 +1,9 @@
 """Checks the shipped rules in a real Prometheus: ordinary life fires none, and each fault fires until its repair.
 
 Needs root. Writes its files into the current directory, which should be empty.
+
+One --serve watches 17 deployments. Ten have a fault. Seven must fire nothing: a drained queue, a full cache, a
+growing pool, replaced replicas, an accepted reduction, backups with switchovers, and resharding.
 """
 import argparse
 import http.client

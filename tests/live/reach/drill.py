@@ -16,6 +16,10 @@ A write is lost if it ends neither on a master nor in a backup that the plan ask
   DISCARDED   a write accepted during the recovery is lost, and no step announced that
   SPLIT       outside a cluster, a step made a master beside a running one that it did not replace
   UNFINISHED  after the recovery, the plan asks for more than replacements and simple fixes
+
+Two cores are enough for --jobs 15. In a kept run, "trace" lists faults, plans, steps and what each server holds, and
+facts.json has outages, masters and missing writes. --hold SEED leaves the recovery to a person, with an 80x24 screen
+and a shell in tmux. There, "site" controls the hosts, and "site done" prints the verdict.
 """
 import contextlib
 import json

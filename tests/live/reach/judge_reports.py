@@ -2,6 +2,9 @@
 
 Each directory is a run that drill.py --keep has left. The report sees only the server logs. It fails if the oracle
 contradicts one of its facts, or if it omits an outage or a loss that the oracle has and a log line shows.
+
+For a cause, or an outage that only other servers logged, it checks only that it does not precede the first fault. It
+ignores roles that the report marks as uncertain.
 """
 import json
 import re

@@ -5,6 +5,11 @@ quorum, writes and faults. The failovers that redoubt lists must be the promotio
 
 With three --server programs, any 18 consecutive seeds apply every procedure to every kind of deployment on every
 program, both with all members up and with one down.
+
+Both redoubts must agree with the settled servers within 10 s, and have the right alerts and failovers within 45 s.
+lifecycle_alerts.py and lifecycle_facts.py define the allowed differences; mainly, the service may know more from its
+history. With every fourth seed, it also watches an idle deployment with the same ports and master name, which must
+stay unaffected. 24 seeds run together, in about 12 minutes on two idle cores with TMPDIR=/dev/shm.
 """
 import collections
 import json
