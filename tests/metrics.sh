@@ -94,6 +94,7 @@ END
     interval: 1m
     input_series:
 $(healthy a cluster 1 1)
+      - {series: 'redoubt_cluster_slots_uncovered{deployment="cluster"}', values: '7'}
       - {series: 'redoubt_cluster_slots_down{deployment="cluster"}', values: '7'}
       - {series: 'redis_up{instance="former-master",deployment="cluster"}', values: '0'}
 $(healthy b standalone 0 1 | grep -v failover_possible)
