@@ -1,6 +1,7 @@
 # A cluster of three masters and three replicas with a password; its ports are published to this machine only.
 # docs/getting-started.md says how to start it and how to watch it from outside.
 # This recipe is untested with a container engine; the tests run its commands in network namespaces.
+# It omits min-replicas-to-write, because a newly promoted master would have no replica and refuse writes.
 name: redis-cluster
 
 x-node: &node

@@ -1,6 +1,7 @@
 # A master, three replicas and three Sentinels, all with passwords; their ports are published to this machine only.
 # docs/getting-started.md says how to start it and how to watch it from outside.
 # This recipe is untested with a container engine; the tests run its commands in network namespaces.
+# min-replicas-to-write makes a restarted old master refuse writes until it is demoted.
 name: redis-sentinel
 
 x-server: &server
@@ -89,6 +90,7 @@ services:
     volumes: ["sentinel-3:/data"]
 
 # The addresses are fixed: Sentinels and cluster nodes remember each other by them.
+# With service names, the lookup of a stopped container can stall the Sentinels.
 networks:
   redis:
     ipam: {config: [{subnet: 172.30.0.0/24}]}
