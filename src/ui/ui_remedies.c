@@ -407,7 +407,7 @@ static void copy(struct ui *ui, struct remedy_dialog *d)
 /* Each press leads to the command's next server. */
 static void open_client(struct ui *ui, struct remedy_dialog *d)
 {
-	const char *refusal = d->next_id == 0 ? "this entry is no command for its prompt"
+	const char *refusal = d->next_id == 0 ? "the selected entry is not a Redis command"
 					      : ui_cli_open(ui, d->next_id, buf_str(&d->typed));
 	char text[SENTENCE_BYTES] = "";
 

@@ -153,6 +153,7 @@ interrupt "$A" "$B"
 wait_for 60 "the open slot is found" list "$A" "$A" finish-migration
 cli "$A" acl setuser default -migrate >/dev/null
 check "the migration is not ended while keys are left" fails finish-migration
+equal "the line stops at the first error" 1 "$(grep -c . "$WORK/output")"
 cli "$A" acl setuser default +migrate >/dev/null
 check finish-migration runs finish-migration
 equal "the target has all keys, with the newer value" "35 1 4" "$(state_at "$B")"
@@ -160,7 +161,6 @@ wait_check 60 "and the slot is closed" cluster_is_consistent
 
 interrupt "$B" "$A"
 cli "$A" cluster setslot "$SLOT" stable >/dev/null
-# MIGRATE gets the password through a line that redis-cli splits.
 ODD_PASSWORD="it's \"\$(exit)\" \\"
 (umask 077 && printf '%s\n' "$ODD_PASSWORD" >"$WORK/odd-password")
 for port in "${NODES[@]}"; do cli "$port" acl setuser default ">$ODD_PASSWORD" >/dev/null; done

@@ -158,10 +158,10 @@ COMMAND(DEL_NODE, AT_EMPTY_MASTER, WHEN_NOT_STOPPED, "del-node",
  * while it has keys; the target would take the slot, and the source would then delete them.
  */
 #define FINISH                                                                                     \
-	"{cli} --no-raw CLUSTER GETKEYSINSLOT {slot} 1000000 | grep '\"' | ({prepare auth}while "  \
-	"read -r n key; do printf '%s ' MIGRATE {other host} {other port} \"$key\" 0 60000 "       \
-	"REPLACE{auth}; echo; done) | {cli} | sort | uniq -c && {cli} CLUSTER SETSLOT {slot} "     \
-	"NODE {other id} && {other cli} CLUSTER SETSLOT {slot} NODE {other id}"
+	"{cli} --no-raw CLUSTER GETKEYSINSLOT {slot} 1000000 | grep '\"' | (while read -r n key; " \
+	"do {auth cli} --quoted-input MIGRATE {other host} {other port} \"$key\" 0 60000 "         \
+	"REPLACE{auth} || exit; done) && {cli} CLUSTER SETSLOT {slot} NODE {other id} && {other "  \
+	"cli} CLUSTER SETSLOT {slot} NODE {other id}"
 #define FINISH_SHOWN                                                                               \
 	"MIGRATE for each key of CLUSTER GETKEYSINSLOT {slot}, then CLUSTER SETSLOT {slot} NODE "  \
 	"{other id} here and at the target"

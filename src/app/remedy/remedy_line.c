@@ -5,8 +5,8 @@
  *   {source cli}         the same for the master whose functions are copied
  *   {cluster cli}        redis-cli without a server, for --cluster and its {address}
  *   {own client}         the name of the client on the server's own host
- *   {auth}               the login of MIGRATE, for a line that redis-cli reads from a pipe;
- *                        {prepare auth} must precede it
+ *   {auth cli}, {auth}   the start and the end of a MIGRATE, which reads the target's password
+ *                        from a pipe
  *   {id}, {port}, {other id}, {other host}, {other port}, {slot}, {group}, {dir}, {name}, {value}
  *
  * A remedy with a prompt gets that secret as its last argument, through a pipe.
@@ -78,25 +78,36 @@ static void add_address(struct writer *w)
 	buf_addf(w->out, ":%u", w->n->addr.port);
 }
 
-/*
- * The shell's own printf gets the password, so it is in no process's arguments. redis-cli splits
- * the line again, so its quotes and backslashes must be escaped first.
- */
-static void add_auth(struct writer *w, bool is_preparation)
+static bool find_target_login(const struct writer *w, struct cli_call *out)
 {
-	struct cli_call call;
+	return cli_call_of(w->app, w->app->model, w->servers.target, out) && out->needs_password;
+}
 
-	if (!cli_call_of(w->app, w->app->model, w->servers.target, &call) || !call.needs_password)
-		return;
-	if (is_preparation) {
-		buf_addstr(w->out, "a=$(printf %s \"");
-		cli_line_add_password(&w->line, &call);
-		buf_addstr(w->out, "\" | sed 's/[\"\\]/\\\\&/g'); ");
-		return;
+/* The shell's own printf gets the password, so it is in no process's arguments. */
+static void add_auth_call(struct writer *w)
+{
+	struct cli_call target;
+	bool has_login = find_target_login(w, &target);
+
+	if (has_login) {
+		buf_addstr(w->out, "printf %s \"");
+		cli_line_add_password(&w->line, &target);
+		buf_addstr(w->out, "\" | ");
 	}
-	if (call.user)
-		shell_add_word(w->out, " AUTH2 ", call.user);
-	buf_addf(w->out, "%s \"\\\"$a\\\"\"", call.user ? "" : " AUTH");
+	add_call(w, w->n, false);
+	buf_addstr(w->out, has_login ? " -x" : "");
+}
+
+static void add_auth(struct writer *w)
+{
+	struct cli_call target;
+
+	if (!find_target_login(w, &target))
+		return;
+	if (target.user)
+		shell_add_word(w->out, " AUTH2 ", target.user);
+	else
+		buf_addstr(w->out, " AUTH");
 }
 
 static void add_directory(struct writer *w)
@@ -146,9 +157,9 @@ static void add_placeholder(struct writer *w, const char *name)
 	else if (strcmp(name, "address") == 0)
 		add_address(w);
 	else if (strcmp(name, "auth") == 0)
-		add_auth(w, false);
-	else if (strcmp(name, "prepare auth") == 0)
-		add_auth(w, true);
+		add_auth(w);
+	else if (strcmp(name, "auth cli") == 0)
+		add_auth_call(w);
 	else if (strcmp(name, "other port") == 0)
 		buf_addf(w->out, "%u", w->servers.target->addr.port);
 	else if (strcmp(name, "slot") == 0)
