@@ -352,7 +352,12 @@ static void apply_warning(struct log_replay *r, struct logged_node *self)
 			log_fact(r, IF_LINK, self, e, "%s %s", self->name, text);
 		return;
 	}
-	fact = log_fact(r, kinds[effect], self, e, "%s%s %s", is_host ? "a server process on " : "",
+	/* A replica logs these when its master fails or has no data to give. */
+	bool is_symptom = e->warning == WARN_HANDSHAKE || e->warning == WARN_NOT_READY ||
+			  e->warning == WARN_TRANSFER;
+
+	fact = log_fact(r, is_symptom ? IF_SYMPTOM : kinds[effect], self, e, "%s%s %s",
+			is_host ? "a server process on " : "",
 			effect == IMPLIES_CONTEXT ? "a server" : self->name, text);
 	if (effect != IMPLIES_CONTEXT && e->at_ms - self->warned_ms[e->warning] > INCIDENT_GAP_MS)
 		log_event(r, EVENT_PROBLEM, r->self, fact->text);

@@ -140,10 +140,17 @@ static void link_event(struct model *m, const struct node *n, bool is_first_logi
 	int64_t servers = lost ? count_lost_together(m, n->deployment_id) : count_back_together(m, n->deployment_id);
 	if (is_first_login || servers < SUMMARY_SERVERS_MIN)
 		servers = 0;
-	model_event_of(m, n, (struct event_args){ .kind = lost ? EVENT_LINK_LOST : EVENT_LINK_BACK,
-						  .detail = lost ? n->link.reason : NULL,
-						  .n = { [LINK_IS_MINOR] = is_first_login, [LINK_IS_SETUP] = is_first_login,
-							 [LINK_SERVERS] = servers } });
+	struct event_args args = { .kind = lost ? EVENT_LINK_LOST : EVENT_LINK_BACK,
+				   .detail = lost ? n->link.reason : NULL,
+				   .n = { [LINK_IS_MINOR] = is_first_login, [LINK_SERVERS] = servers } };
+	if (!lost)
+		args.n[LINK_IS_SETUP] = is_first_login;
+	else if (n->link.last_reply_ms == 0)
+		args.n[LINK_SILENT_MS] = LINK_NEVER_REPLIED;
+	else if (n->link.fell_silent && !n->link.lost_with_all && n->link.last_reply_ms < m->now_ms &&
+		 !contact_has_gap_between(model_deployment(m, n->deployment_id), n->link.last_reply_ms, m->now_ms))
+		args.n[LINK_SILENT_MS] = m->now_ms - n->link.last_reply_ms;
+	model_event_of(m, n, args);
 }
 
 static void command_link_update(struct model *m, const struct observation *obs, struct node *n)

@@ -9,9 +9,10 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "model/contact.h"
 #include "model/short_names.h"
 
-#define ROW_FACTS_MAX   12
+#define ROW_FACTS_MAX   40
 #define MAIN_OUTAGES    4 /* the longest; the total includes the others */
 #define MOMENTS_MIN     6
 #define FRAME_WORDS     16    /* the heading and the labels */
@@ -20,6 +21,7 @@
 #define LOGGED_MS       60000
 #define POLL_SLACK_MS   2000
 #define LOSS_FOLLOWS_MS 60000
+#define FIRST_POLL_MS   10000
 
 enum rank { RANK_ESSENTIAL, RANK_MAIN, RANK_FURTHER, RANK_MINOR, RANK_ROUTINE };
 
@@ -93,6 +95,15 @@ static bool leads_to_outage(const struct choice *c, const struct incident_fact *
 			f->to_ms + (may_be_late ? LOGGED_MS : NOTICED_MS));
 }
 
+/* The outage is dated by the last reply, and the lost connection by the timeout. */
+static bool starts_outage(const struct choice *c, const struct incident_fact *link)
+{
+	for (const struct incident_fact *f = c->facts; f < c->end && f->kind <= IF_PAUSE; f++)
+		if (f->from_ms <= link->from_ms && link->from_ms - f->from_ms <= NOTICED_MS)
+			return !c->r->o->logs;
+	return false;
+}
+
 static enum page_row row_of(const struct choice *c, const struct incident_fact *f)
 {
 	static const enum page_row rows[] = {[ASPECT_OUTAGE] = ROW_OUTAGE,
@@ -125,9 +136,11 @@ static enum rank rank_of(const struct choice *c, const struct incident_fact *f, 
 		return RANK_FURTHER;
 	if (f->kind == IF_REQUEST && row == ROW_CAUSE)
 		return RANK_MAIN;
+	if (f->kind == IF_STATE && !c->r->o->logs)
+		return RANK_ESSENTIAL;
 	if (f->kind == IF_REQUEST)
 		return is_near(c, f, IF_PROMOTION, IF_PROMOTION) ? RANK_ROUTINE : RANK_MINOR;
-	if (f->kind == IF_LINK && is_near(c, f, IF_MASTER_FAULT, IF_FAULT))
+	if (f->kind == IF_LINK && is_near(c, f, IF_MASTER_FAULT, IF_FAULT) && !starts_outage(c, f))
 		return RANK_ROUTINE;
 	if (f->kind == IF_FAULT || f->kind == IF_LINK)
 		return is_in_outage ? RANK_MAIN : RANK_FURTHER;
@@ -287,13 +300,15 @@ static bool leads_its_row(const struct choice *c, const struct item *item)
 /* Takes one mention off the page, from the timeline first. Returns false if all must stay. */
 static bool drop_least(struct choice *c)
 {
+	bool has_long_timeline = c->page->moment_count > MOMENTS_MIN;
+
 	for (struct item *i = c->items + c->count; i-- > c->items;) {
-		if (i->is_in_timeline && c->page->moment_count > MOMENTS_MIN) {
+		if (i->is_in_timeline && has_long_timeline) {
 			i->is_in_timeline = false;
 			return true;
 		}
 		if (i->is_in_row && i->row != ROW_NOTES && i->fact->kind != IF_LOSS &&
-		    !leads_its_row(c, i)) {
+		    !leads_its_row(c, i) && (i->rank > RANK_FURTHER || !has_long_timeline)) {
 			i->is_in_row = false;
 			c->is_cut[i->row] |= i->rank <= RANK_FURTHER;
 			return true;
@@ -304,6 +319,16 @@ static bool drop_least(struct choice *c)
 
 /* --- the words -------------------------------------------------------------------------------- */
 
+/* Without a promotion or a restart, the master still has what it acknowledged. */
+static bool master_stayed(const struct choice *c)
+{
+	for (const struct incident_fact *f = c->facts; f < c->end; f++)
+		if (f->is_open || f->kind == IF_SUSPECTED || f->kind == IF_PROMOTION ||
+		    f->kind == IF_ATTEMPT || f->kind == IF_MASTER_FAULT)
+			return false;
+	return true;
+}
+
 static const char *missing_text(const struct choice *c, enum page_row row)
 {
 	bool is_logged = c->r->o->logs;
@@ -312,10 +337,15 @@ static const char *missing_text(const struct choice *c, enum page_row row)
 		return has_any(c, IF_PROMOTION, IF_PROMOTION) && !has_any(c, IF_REQUEST, IF_REQUEST)
 			   ? "not known"
 			   : "none seen";
+	if (row == ROW_DATA && !is_logged && c->in->weight == WEIGHT_MAJOR && master_stayed(c))
+		return "no loss seen: the master was neither restarted nor replaced";
 	if (row == ROW_DATA)
 		return is_logged || c->in->weight == WEIGHT_MAJOR
 			   ? "not known whether writes were lost"
 			   : "no loss seen";
+	/* Logs do not show that a master was unreachable, only that it took part. */
+	if (row == ROW_CAUSE && is_harmless_change(c) && is_logged && !has_any(c, IF_KEPT, IF_KEPT))
+		return "not known; the failover was requested, and no failure is logged";
 	if (row == ROW_CAUSE && is_harmless_change(c))
 		return "none: a planned change, with no sign of failed or lost writes";
 	return row == ROW_ACTION && !is_logged ? "none seen" : row == ROW_NOTES ? "" : "not known";
@@ -337,23 +367,81 @@ static void describe_total(struct choice *c)
 		    count == 1 ? "" : "s", units_duration(ms, length));
 }
 
-static void write_row(const struct choice *c, const struct item *items, size_t count,
-		      enum page_row row, struct buf *out)
+static bool is_dated(const struct item *i)
+{
+	return i->row == ROW_CAUSE || i->row == ROW_NOTES || i->fact->kind <= IF_SUSPECTED;
+}
+
+/* An outage that the first poll finds has begun at an unknown time, and so has its cause. */
+static bool is_found_at_start(const struct choice *c, const struct item *i)
+{
+	const struct deployment *d = c->r->d;
+
+	if (c->r->o->logs || i->row == ROW_NOTES ||
+	    llabs(i->at_ms - d->complete_ms) > FIRST_POLL_MS)
+		return false;
+	for (const struct incident_fact *f = c->facts; f < c->end && f->kind <= IF_REFUSED; f++)
+		if (f->is_open && !contact_watched_period(d, f->from_ms, f->from_ms) &&
+		    i->at_ms <= f->from_ms + POLL_SLACK_MS)
+			return true;
+	return false;
+}
+
+static void add_date(const struct choice *c, const struct item *i, struct buf *out)
+{
+	buf_addstr(out, i->row == ROW_OUTAGE ? " (from " : " (");
+	report_add_time(c->r, i->at_ms, &c->in->from_ms, out);
+	buf_addstr(out, is_found_at_start(c, i) ? " or earlier)" : ")");
+}
+
+/* Returns what follows the fact's subject, if it suits several subjects too; else NULL. */
+static const char *predicate_of(const struct item *i)
+{
+	if (i->row == ROW_NOTES)
+		return NULL;
+	return i->fact->kind == IF_RESTART ? strstr(i->text, " restarted") : strstr(i->text, ": ");
+}
+
+static bool says_the_same(const struct item *a, const struct item *b)
+{
+	return b->is_in_row && a->row == b->row && a->fact->kind == b->fact->kind &&
+	       predicate_of(a) && text_equal(predicate_of(a), predicate_of(b)) &&
+	       strcmp(a->text, b->text) != 0 &&
+	       (!is_dated(a) || llabs(a->at_ms - b->at_ms) <= POLL_SLACK_MS);
+}
+
+/* Writes the fact once for all its subjects, and takes the later ones out of the row. */
+static void add_joined(const struct item *first, struct item *rest, const struct item *end,
+		       struct buf *out)
+{
+	const char *predicate = predicate_of(first);
+
+	buf_add(out, first->text,
+		predicate ? (size_t)(predicate - first->text) : strlen(first->text));
+	for (struct item *i = rest; i < end; i++) {
+		if (!says_the_same(first, i))
+			continue;
+		buf_addf(out, ", %.*s", (int)(predicate_of(i) - i->text), i->text);
+		i->is_in_row = false;
+	}
+	buf_addstr(out, predicate ? predicate : "");
+}
+
+static void write_row(const struct choice *c, struct item *items, size_t count, enum page_row row,
+		      struct buf *out)
 {
 	const char *separator = "";
 
 	buf_reset(out);
 	buf_addstr(out, row == ROW_OUTAGE ? c->total : "");
-	for (const struct item *i = items; i < items + count; i++) {
+	for (struct item *i = items; i < items + count; i++) {
 		if (!i->is_in_row || i->row != row)
 			continue;
-		buf_addf(out, "%s%s", separator, i->text);
+		buf_addstr(out, separator);
 		separator = "; ";
-		if (row != ROW_CAUSE && row != ROW_NOTES && i->fact->kind > IF_SUSPECTED)
-			continue;
-		buf_addstr(out, row == ROW_OUTAGE ? " (from " : " (");
-		report_add_time(c->r, i->at_ms, &c->in->from_ms, out);
-		buf_addch(out, ')');
+		add_joined(i, i + 1, items + count, out);
+		if (is_dated(i))
+			add_date(c, i, out);
 	}
 	if (!separator[0])
 		buf_addstr(out, missing_text(c, row));
@@ -371,12 +459,11 @@ static size_t write_page(const struct choice *c)
 	for (size_t i = 0; i < c->count; i++)
 		if (c->items[i].is_in_row || c->items[i].is_in_timeline)
 			shown[count++] = c->items[i];
+	/* The largest loss comes first; the other rows are in the order of time. */
+	write_row(c, shown, count, ROW_DATA, &p->rows[ROW_DATA]);
 	qsort(shown, count, sizeof(*shown), by_time);
 	for (enum page_row row = 0; row < ROW_COUNT; row++) {
-		/* The largest loss comes first; the other rows are in the order of time. */
-		if (row == ROW_DATA)
-			write_row(c, c->items, c->count, row, &p->rows[row]);
-		else
+		if (row != ROW_DATA)
 			write_row(c, shown, count, row, &p->rows[row]);
 		words += p->rows[row].len > 0 ? count_words(p->rows[row].data) : 0;
 	}

@@ -196,6 +196,7 @@ UNIT_TESTS += \
 	tests/unit/output/test_output \
 	tests/unit/output/test_log_incidents \
 	tests/unit/output/test_report \
+	tests/unit/output/test_report_page \
 	tests/unit/io/poll/test_watch_brief \
 	tests/unit/io/poll/test_watch_clients \
 	tests/unit/io/recording/test_keyframe_tables \

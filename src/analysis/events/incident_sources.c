@@ -12,9 +12,11 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/lost_writes/lost_writes.h"
+#include "model/presence.h"
 
-#define REVISION_MS  5000  /* a cause that is replaced so soon was only a first guess */
-#define SAME_LOSS_MS 10000 /* between two events about one loss */
+#define REVISION_MS   5000  /* a cause that is replaced so soon was only a first guess */
+#define STALL_SEEN_MS 1000  /* from the end of a stall to its event */
+#define SAME_LOSS_MS  10000 /* between two events about one loss */
 
 size_t incident_votes(const struct server_logs *logs, const struct failover_record *f)
 {
@@ -127,10 +129,10 @@ static void add_observed_loss(const struct incident_scope *s, const struct failo
 				  old);
 }
 
-static bool ends_outage(const struct incident_facts *all, int64_t promoted_ms)
+static bool is_in_outage(const struct incident_facts *all, int64_t at_ms)
 {
 	for (const struct incident_fact *f = all->items; f < all->items + all->count; f++)
-		if (f->kind <= IF_UNREACHABLE && f->to_ms == promoted_ms)
+		if (f->kind <= IF_CLUSTER_DOWN && f->from_ms < at_ms && f->to_ms >= at_ms)
 			return true;
 	return false;
 }
@@ -143,7 +145,7 @@ static void add_observed_failover(const struct incident_scope *s, const struct f
 
 	add_observed_loss(s, f, fact, out);
 	incident_fact_add(out, as(fact, IF_MASTER), "%s is master", f->new_master)->node_id = 0;
-	if (ms == FACT_UNKNOWN && !ends_outage(out, fact.from_ms))
+	if (ms == FACT_UNKNOWN && !is_in_outage(out, fact.from_ms))
 		incident_fact_add(out, as(fact, IF_PAUSE), "not known for the failover to %s",
 				  f->new_master);
 	else if (ms > 0 && f->waited_ms != FACT_UNKNOWN)
@@ -347,6 +349,8 @@ static void describe_event(const struct model *m, const struct event *e,
 {
 	if (e->kind == EVENT_ACTION)
 		describe_action(e, text);
+	else if (e->kind == EVENT_ANSWER)
+		text_format(text, EVENT_DESCRIPTION_BYTES, "%s: marked as %s", e->addr, e->detail);
 	else if (e->kind == EVENT_CAUSE && e->n[CAUSE_BRIEF_BYTES] > 0)
 		text_format(text, EVENT_DESCRIPTION_BYTES, "%.*s", (int)e->n[CAUSE_BRIEF_BYTES],
 			    e->detail);
@@ -432,6 +436,8 @@ static enum fact_kind kind_of(const struct model *m, const struct event *e)
 	    [EVENT_WRITES_SAVED] = IF_MAYBE_LOSS,
 	};
 
+	if (e->kind == EVENT_RESTARTED && outage_event_is_of_master(m, e))
+		return IF_MASTER_FAULT;
 	return is_unrecorded_promotion(m, e) ? IF_PROMOTION : kinds[e->kind];
 }
 
@@ -445,6 +451,25 @@ static bool is_worth_stating(const struct incident_scope *s, const struct event 
 		return false;
 	return (kind != IF_NOTE || e->mono_ms >= s->since_ms) && !is_interim(s, e) &&
 	       !repeats_loss(s, e);
+}
+
+/* A master can keep its clients waiting for less time than its peers need to report it down. */
+static void add_possible_outage(const struct incident_scope *s, const struct event *e,
+				struct incident_fact fact, struct incident_facts *out)
+{
+	bool is_stall = e->kind == EVENT_STOOD_STILL;
+
+	if (!(is_stall ||
+	      (e->kind == EVENT_LINK_LOST && e->n[LINK_SILENT_MS] > LINK_NEVER_REPLIED)) ||
+	    !outage_event_is_of_master(s->m, e) ||
+	    is_in_outage(out, e->mono_ms - (is_stall ? STALL_SEEN_MS : 0)))
+		return;
+	if (is_stall)
+		incident_fact_add(out, as(fact, IF_PAUSE), "clients of %s waited while it stalled",
+				  e->addr);
+	else
+		incident_fact_add(out, as(fact, IF_PAUSE),
+				  "possible: master %s did not answer redoubt", e->addr);
 }
 
 static void add_event(const struct incident_scope *s, const struct event *e,
@@ -464,6 +489,7 @@ static void add_event(const struct incident_scope *s, const struct event *e,
 	describe_event(s->m, e, text);
 	incident_fact_add(out, fact, "%s%s",
 			  e->kind == EVENT_WRITES_KEPT ? "lost unless given back: " : prefix, text);
+	add_possible_outage(s, e, fact, out);
 }
 
 /* A loss has its event, and a failover its record. This adds the verdict on a restart. */
@@ -482,6 +508,33 @@ static void add_restart_verdict(const struct group *g, struct incident_facts *ou
 				  "the backup of %s has the overwritten data", r->backup);
 }
 
+static bool is_down(const struct node *n)
+{
+	return node_is_unresponsive(n) && !node_is_hidden(n);
+}
+
+/* Names the servers that are down, in place of the parts of the headline that would count them. */
+static void name_down_servers(const struct incident_scope *s, struct headline *h,
+			      struct incident_facts *out)
+{
+	struct incident_fact fact = {.kind = IF_DOWN, .from_ms = s->now_ms};
+	char addr[ENDPOINT_TEXT_BYTES];
+	size_t count = 0;
+
+	FOR_EACH_NODE(n, s->m, s->d->id)
+		count += is_down(n);
+	if (count < 2)
+		return;
+	if (h->cause != ROOT_NONE || h->warning_at != 0)
+		h->text[h->cause != ROOT_NONE ? 0 : h->warning_at] = '\0';
+	FOR_EACH_NODE(n, s->m, s->d->id) {
+		fact.node_id = n->id;
+		if (is_down(n))
+			incident_fact_add(out, fact, "%s: no answer",
+					  endpoint_format(&n->addr, addr));
+	}
+}
+
 /* A problem that began before redoubt started has no event. */
 static void add_present(const struct incident_scope *s, struct incident_facts *out)
 {
@@ -493,6 +546,7 @@ static void add_present(const struct incident_scope *s, struct incident_facts *o
 
 	health_deployment(s->m, s->d, s->now_ms, &v);
 	headline_of(s->m, s->d, &v, s->now_ms, false, &h);
+	name_down_servers(s, &h, out);
 	headline_join(&h, false, text, sizeof(text));
 	incident_fact_add(out, fact, "now %s%s%s", h.state, text[0] ? ", " : "", text);
 	for (size_t i = 0; i < out->count; i++)

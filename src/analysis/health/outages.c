@@ -19,6 +19,8 @@
 #define RESTART_SEEN_MS 3000
 /* Polls find a cluster up again within this time of the promotion that restored it. */
 #define CLUSTER_UP_SEEN_MS 1500
+/* A cluster master refuses keys for this long after its start (cluster.c: CLUSTER_WRITABLE_DELAY). */
+#define WRITABLE_DELAY_MS 2000
 
 /* An outage whose end has not been read yet. */
 struct open_outage {
@@ -96,9 +98,18 @@ static int64_t cluster_up_ms(const struct outage_scan *r, int64_t seen_ms)
 	return seen_ms;
 }
 
-static bool was_master(const struct model *m, const struct event *e)
+/* A server that is down when redoubt starts gets its group only after its first event. */
+static uint32_t group_id_of(const struct model *m, const struct event *e)
 {
-	const struct group *g = model_group(m, e->group_id);
+	const struct node *n = model_node(m, e->node_id);
+
+	return e->kind == EVENT_LINK_LOST && n && !model_group(m, e->group_id) ? n->group_id
+									       : e->group_id;
+}
+
+bool outage_event_is_of_master(const struct model *m, const struct event *e)
+{
+	const struct group *g = model_group(m, group_id_of(m, e));
 	const struct failover_record *next = g ? promotion_after(m, g->id, e->mono_ms) : NULL;
 	uint32_t id = model_node_resolve(m, e->node_id);
 
@@ -127,11 +138,15 @@ static void begin(struct outage_scan *r, const struct event *e, enum outage_kind
 		  bool is_confirmed)
 {
 	struct open_outage *b = find(r, e->kind, e);
+	int64_t silent_ms = e->kind == EVENT_LINK_LOST ? e->n[LINK_SILENT_MS] : 0;
 
 	if (!b)
 		b = MEM_APPEND(r->open, r->count, r->cap);
 	*b = (struct open_outage){
-	    .outage = {.kind = kind, .from_ms = e->mono_ms, .group_id = e->group_id},
+	    .outage = {.kind = kind,
+		       .from_ms = e->mono_ms - (silent_ms > LINK_NEVER_REPLIED ? silent_ms : 0),
+		       .may_be_longer = silent_ms == LINK_NEVER_REPLIED,
+		       .group_id = group_id_of(r->m, e)},
 	    .opened_by = e->kind,
 	    .node_id = e->node_id,
 	    .is_confirmed = is_confirmed};
@@ -188,6 +203,40 @@ static void confirm_by_restart(const struct outage_scan *r, const struct event *
 			confirm(r, back);
 }
 
+/* A restarted master may never serve again: its failover then dates from before its return. */
+static void end_by_return(struct outage_scan *r, const struct event *back)
+{
+	struct open_outage *b = find(r, EVENT_LINK_LOST, back);
+	const struct failover_record *f = promotion_after(r->m, b->outage.group_id, back->mono_ms);
+	bool goes_on = f && f->old_died && f->step_ms[STEP_LOST] != 0 &&
+		       f->step_ms[STEP_LOST] <= back->mono_ms + OUTAGE_MIN_MS;
+
+	confirm_by_restart(r, back);
+	if (goes_on)
+		confirm(r, back);
+	finish(r, b, goes_on ? failover_replaced_ms(f) : back->mono_ms, false);
+}
+
+/* A quick restart falls between two polls, but its effect on a cluster is known. */
+static void read_restart(const struct outage_scan *r, const struct event *e, int64_t now_ms)
+{
+	const struct group *g = model_group(r->m, e->group_id);
+	int64_t to_ms = e->mono_ms + WRITABLE_DELAY_MS;
+
+	if (r->d->kind != KIND_CLUSTER || !outage_event_is_of_master(r->m, e) ||
+	    g->first_slot == SLOT_COUNT || cluster_is_forming(r->d, e->mono_ms))
+		return;
+	for (const struct outage *o = r->out->items; o < r->out->items + r->out->count; o++)
+		if (o->group_id == e->group_id && o->from_ms < e->mono_ms &&
+		    o->to_ms + RESTART_SEEN_MS >= e->mono_ms && !o->may_be_longer)
+			return;
+	add(r->out, &(struct outage){.kind = OUTAGE_REFUSED,
+				     .from_ms = e->mono_ms,
+				     .to_ms = to_ms < now_ms ? to_ms : now_ms,
+				     .may_be_longer = true,
+				     .group_id = e->group_id});
+}
+
 /* A cluster that never served had no outage, unlike one that is rebuilt. */
 static bool is_creation(const struct deployment *d, const struct event *e)
 {
@@ -195,20 +244,21 @@ static bool is_creation(const struct deployment *d, const struct event *e)
 	       (deployment_saw_since(d, e->mono_ms) == 0 || e->mono_ms > d->cluster->uncreated_ms);
 }
 
-static void read_event(struct outage_scan *r, const struct event *e)
+static void read_event(struct outage_scan *r, const struct event *e, int64_t now_ms)
 {
 	bool is_standalone = r->d->kind == KIND_REPLICATION;
 
 	if (e->kind == EVENT_LINK_LOST && !e->brief && !access_explains(r->m, e) &&
-	    was_master(r->m, e))
+	    outage_event_is_of_master(r->m, e))
 		begin(r, e, OUTAGE_NO_ANSWER, is_standalone);
 	else if (e->kind == EVENT_SDOWN || e->kind == EVENT_NODE_PFAIL ||
 		 e->kind == EVENT_NODE_FAIL)
 		confirm(r, e);
-	else if (e->kind == EVENT_LINK_BACK && find(r, EVENT_LINK_LOST, e)) {
-		confirm_by_restart(r, e);
-		end(r, EVENT_LINK_LOST, e);
-	} else if (e->kind == EVENT_CLUSTER_DOWN && !is_creation(r->d, e))
+	else if (e->kind == EVENT_LINK_BACK && find(r, EVENT_LINK_LOST, e))
+		end_by_return(r, e);
+	else if (e->kind == EVENT_RESTARTED)
+		read_restart(r, e, now_ms);
+	else if (e->kind == EVENT_CLUSTER_DOWN && !is_creation(r->d, e))
 		begin(r, e, OUTAGE_CLUSTER_DOWN, true);
 	else if (e->kind == EVENT_CLUSTER_UP)
 		end(r, EVENT_CLUSTER_DOWN, e);
@@ -245,7 +295,7 @@ static void read_events(struct outage_scan *r, int64_t now_ms)
 		const struct event *e = event_log_at(log, i);
 
 		if (e->deployment_id == r->d->id && e->mono_ms <= now_ms)
-			read_event(r, e);
+			read_event(r, e, now_ms);
 	}
 	while (r->count > 0) {
 		r->open[0].is_confirmed = r->open[0].is_confirmed && is_ongoing(r, &r->open[0]);
@@ -315,7 +365,7 @@ static void merge(const struct deployment *d, struct outages *list, int64_t sinc
 			join(&o, &list->items[i++]);
 		if (o.to_ms <= since_ms || o.from_ms > now_ms)
 			continue;
-		o.may_be_longer = is_partly_watched(d, &o);
+		o.may_be_longer |= is_partly_watched(d, &o);
 		list->may_be_longer |= o.may_be_longer;
 		list->total_ms += o.to_ms - o.from_ms;
 		list->items[list->count++] = o;

@@ -47,6 +47,8 @@ void outages_of(const struct model *m, const struct deployment *d, int64_t since
 void outages_by_cause(const struct model *m, const struct deployment *d, int64_t since_ms,
 		      int64_t now_ms, struct outages *out);
 void outages_free(struct outages *list);
+/* True if the event's server was its group's master at that time. */
+bool outage_event_is_of_master(const struct model *m, const struct event *e);
 
 #define OUTAGE_TEXT_BYTES (NAME_BYTES + 100)
 /*

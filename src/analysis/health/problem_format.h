@@ -24,6 +24,7 @@ struct format_ctx {
 	 */
 	bool with_means, with_todo;
 	bool without_ages, briefly;
+	bool names_all;      /* a cause lists its servers instead of counting them */
 	bool marks_commands; /* puts COMMAND_MARK before and after each `command` */
 };
 

@@ -55,7 +55,7 @@ void cause_add_member(struct cause_search *s, struct root_cause *c, size_t membe
 
 void cause_side_add(struct cause_side *side, const struct node *n)
 {
-	if (side->count < CAUSE_NAMED_MAX)
+	if (side->count < CAUSE_LOGGED_MAX)
 		side->node_ids[side->count] = n->id;
 	side->count++;
 }

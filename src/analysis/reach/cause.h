@@ -32,13 +32,14 @@ enum root_kind {
 	    ROOT_COUNT
 };
 
-#define ROOT_BIT(kind)  (1u << (kind))
-#define CAUSE_NAMED_MAX 3
+#define ROOT_BIT(kind)   (1u << (kind))
+#define CAUSE_NAMED_MAX  3
+#define CAUSE_LOGGED_MAX 16 /* named in an event, and so in a report */
 
 /* Some hosts or servers. The first few are named, each by a node. */
 struct cause_side {
 	size_t count;
-	uint32_t node_ids[CAUSE_NAMED_MAX];
+	uint32_t node_ids[CAUSE_LOGGED_MAX];
 	bool is_servers;
 	char zones[128]; /* the zones that consist of exactly these hosts; or "" */
 	size_t zone_count;

@@ -66,7 +66,8 @@ static struct logged_cause *obtain_entry(const struct model *m, struct deploymen
 /* A cause is logged again only if it has spread. */
 static void record(struct model *m, struct deployment *d, const struct root_cause *c)
 {
-	const struct format_ctx s = {.m = m, .now_ms = m->now_ms, .without_ages = true};
+	const struct format_ctx s = {
+	    .m = m, .now_ms = m->now_ms, .without_ages = true, .names_all = true};
 	struct logged_cause *e = obtain_entry(m, d, c->kind);
 	bool is_new = c->subject.count > e->size || c->since_ms > e->last_ms;
 	struct cause_text text;

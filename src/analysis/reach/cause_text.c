@@ -28,9 +28,9 @@ static bool may_be(const struct root_cause *c, enum root_kind kind)
 	return c->alternatives & ROOT_BIT(kind);
 }
 
-static void name_side(const struct format_ctx *s, const struct cause_side *side, char *out)
+static void name_first(const struct format_ctx *s, const struct cause_side *side, size_t named,
+		       char *out)
 {
-	size_t named = side->count <= CAUSE_NAMED_MAX ? side->count : 1;
 	char name[PROBLEM_NAME_BYTES];
 
 	out[0] = '\0';
@@ -54,6 +54,17 @@ static void name_side(const struct format_ctx *s, const struct cause_side *side,
 	if (named < side->count)
 		ADD(out, " and %zu more %s", side->count - named,
 		    side->is_servers ? "servers" : "hosts");
+}
+
+/* A sentence must have room for two sides. */
+static void name_side(const struct format_ctx *s, const struct cause_side *side, char *out)
+{
+	bool is_listed = s->names_all && side->count <= CAUSE_LOGGED_MAX;
+
+	if (is_listed)
+		name_first(s, side, side->count, out);
+	if (!is_listed || strlen(out) > SENTENCE_BYTES / 3)
+		name_first(s, side, side->count <= CAUSE_NAMED_MAX ? side->count : 1, out);
 }
 
 static void describe_hosts(const struct root_cause *c, struct cause_text *t)

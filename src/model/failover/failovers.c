@@ -15,6 +15,8 @@
 /* How far back the words of an outage are looked for. */
 #define LOOK_BACK_EVENTS 2048
 /* A node that was out of our reach for longer was not lost in this outage. */
+#define RETURN_SEEN_MS 1000 /* from a new connection to its first INFO */
+#define RETURN_STARTS_MS 60000 /* from a server's start to redoubt's next connection, at most */
 #define LOSS_BEFORE_MS 300000
 /* So soon after the promotion a refusal is its first word on writes. */
 #define FROM_THE_START_MS 3000
@@ -432,6 +434,14 @@ static bool has_restarted(const struct failover_record *f, const struct node *ol
 	return f->step_ms[STEP_SDOWN] != 0 && node_answers(old) && node_may_have_started_since(old, f->step_ms[STEP_SDOWN]);
 }
 
+/* Operators start a crashed master as a replica, so that the others do not copy its old data. */
+static bool has_returned_as_replica(const struct failover_record *f, const struct node *old)
+{
+	return f->kind == KIND_REPLICATION && node_says_replica(old) && old->returned_ms != 0 &&
+	       llabs(old->role_ms - old->returned_ms) <= RETURN_SEEN_MS &&
+	       node_started_ms(old) >= old->returned_ms - RETURN_STARTS_MS;
+}
+
 /* A master that became a replica keeps replying. Its last good reply was the last as master. */
 static void take_demotion(struct model *m, struct failover_record *f)
 {
@@ -451,7 +461,7 @@ static void take_loss(struct model *m, struct failover_record *f, const struct n
 		take_demotion(m, f);
 		return;
 	}
-	if (has_restarted(f, old)) {
+	if (has_restarted(f, old) || has_returned_as_replica(f, old)) {
 		take_restart(m, f, old);
 		return;
 	}

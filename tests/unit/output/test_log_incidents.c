@@ -762,6 +762,20 @@ static void a_replica_is_not_taken_for_its_former_master(void **state)
 	expect("db2:1", "db1:1 restarted");
 }
 
+static void a_failed_handshake_is_no_cause_beside_a_crash(void **state)
+{
+	(void)state;
+	line("600:S", 0, "Connecting to MASTER db1:1");
+	line("600:S", 0,
+	     "Error reply to PING from master: '-Reading from master: Connection reset by peer'");
+	fail_over(3);
+	expect("**Cause:** ", "planned change");
+	char *row = strstr(output.data, "**Cause:** ");
+
+	*strchr(row, '\n') = '\0';
+	assert_null(strstr(row, "handshake"));
+}
+
 static void routines_have_no_faults(void **state)
 {
 	static const char *const cases[][2] = {
@@ -881,6 +895,7 @@ int main(void)
 	    cmocka_unit_test(a_removed_cluster_node_is_no_outage_or_loss),
 	    cmocka_unit_test(a_restart_explains_its_lower_offset),
 	    cmocka_unit_test(a_replica_is_not_taken_for_its_former_master),
+	    cmocka_unit_test(a_failed_handshake_is_no_cause_beside_a_crash),
 	    cmocka_unit_test(routines_have_no_faults),
 	    cmocka_unit_test(a_manual_failover_has_two_masters_unless_one_hung),
 	    cmocka_unit_test(the_error_of_a_command_is_recognised),

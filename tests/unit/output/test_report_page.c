@@ -1,0 +1,201 @@
+/* What the first page of a report says about outages that redoubt saw only in part. */
+#include "config.h"
+
+#include "analysis/reach/cause_text.h"
+#include "model/store.h"
+#include "output/report.h"
+#include "tests/unit/helpers/takeovers.h"
+#include "tests/unit/helpers/worlds.h"
+
+static struct buf page;
+
+static void write_page(struct world *w)
+{
+	const struct report_options o = {.deployment_id = only_deployment(w)->id,
+					 .now_ms = w->now,
+					 .wall_ms = WALL + w->now - T0,
+					 .operator_name = "ann",
+					 .version = "1"};
+
+	buf_reset(&page);
+	report_write(w->m, &o, &page);
+	*strstr(page.data, "## Appendix") = '\0';
+	world_end(w);
+}
+
+static void expect(const char *present, const char *absent)
+{
+	if (!strstr(page.data, present) || strstr(page.data, absent))
+		fail_msg("expected \"%s\" without \"%s\":\n%s", present, absent, page.data);
+}
+
+static void return_as_replica_then_promote(struct world *w)
+{
+	tick(w, 8000);
+	link_up(w, OLD);
+	info_replica_as(w, id_at(w, OLD), "standalone", 77, HOST, NEW, 0,
+			"master_link_status:down\r\nuptime_in_seconds:0\r\n");
+	tick(w, 4000);
+	info_orphan(w, NEW, 5100);
+	tick(w, 1000);
+	info_master(w, NEW, 5100, "");
+	tick(w, 1000);
+}
+
+static void a_master_that_returns_as_a_replica_ends_no_outage(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	link_refused(&w, OLD);
+	return_as_replica_then_promote(&w);
+	write_page(&w);
+	expect("**Outage:** no master for 13 s", "planned change");
+}
+
+static void an_outage_can_precede_the_first_poll(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, OLD);
+	target(&w, NEW);
+	target(&w, OTHER);
+	link_refused(&w, OLD);
+	link_up(&w, NEW);
+	link_up(&w, OTHER);
+	for (int i = 0; i < 13; i++) {
+		info_orphan(&w, NEW, 5100);
+		info_orphan(&w, OTHER, 4900);
+		tick(&w, 1000);
+	}
+	write_page(&w);
+	expect("**Outage:** no answer from the master for at least 13 s", "extent not known");
+	expect(" or earlier)", "at most");
+}
+
+static void a_hang_begins_with_the_last_reply(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	info_master(&w, OLD, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 4000));
+	w.now += 3000;
+	info_replica(&w, NEW, OLD, 5000);
+	info_replica(&w, OTHER, OLD, 5000);
+	link_state(&w, id_at(&w, OLD), LINK_SILENT, "no reply");
+	w.now += 6000;
+	link_up(&w, OLD);
+	info_master(&w, OLD, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 4000));
+	write_page(&w);
+	expect("no answer from the master for 9.0 s", "not known whether");
+}
+
+static void a_quick_restart_of_a_cluster_master_is_an_outage(void **state)
+{
+	struct world w = shown_cluster("master", " 5461-10922", true);
+
+	(void)state;
+	for (int run = 200; run < 203; run++) {
+		tick(&w, 20000);
+		shown_master(&w, id_at(&w, 7002), "cluster", run, 5000, "");
+	}
+	tick(&w, 5000);
+	write_page(&w);
+	expect("writes refused for at least 2.0 s", "**Outage:** none seen");
+	expect("**Cause:** 7002 restarted", "**Cause:** not known");
+}
+
+static void a_restart_of_the_master_is_a_cause(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	link_refused(&w, OLD);
+	tick(&w, 5000);
+	link_up(&w, OLD);
+	info_master_as(&w, id_at(&w, OLD), "standalone", 77, 5000, "");
+	write_page(&w);
+	expect("**Cause:** 21001 restarted", "no loss seen");
+}
+
+static void a_stall_of_the_master_makes_clients_wait(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	model_node_event(w.m, EVENT_STOOD_STILL, model_node(w.m, id_at(&w, OLD)), "busy for 4.0 s");
+	write_page(&w);
+	expect("**Outage:** clients of 21001 waited", "**Outage:** none seen");
+}
+
+static void a_silent_master_is_a_possible_outage(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 20000);
+	info_master(&w, OLD, 5000, "");
+	w.now += 3000;
+	info_replica(&w, NEW, OLD, 5000);
+	link_state(&w, id_at(&w, OLD), LINK_SILENT, "no reply");
+	w.now += 3000;
+	link_up(&w, OLD);
+	info_master(&w, OLD, 5000, "");
+	write_page(&w);
+	expect("**Outage:** possible: master 21001", "**Outage:** none seen");
+}
+
+static void servers_that_are_down_are_named(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 20000);
+	link_refused(&w, 21002);
+	link_refused(&w, 21003);
+	link_refused(&w, 26002);
+	link_refused(&w, 26003);
+	tick(&w, 5000);
+	write_page(&w);
+	expect("26003: no answer", " more");
+}
+
+static void a_logged_cause_names_its_servers(void **state)
+{
+	struct world w = sentinel_world();
+	struct root_cause cause = {.kind = ROOT_PROCESS_HUNG, .subject.is_servers = true};
+	struct cause_text text;
+
+	(void)state;
+	FOR_EACH_MODEL_NODE(n, w.m)
+		cause.subject.node_ids[cause.subject.count++] = n->id;
+	cause_describe(&(struct format_ctx){.m = w.m, .names_all = true}, &cause, &text);
+	assert_has(text.brief, ":21003");
+	assert_has(text.brief, ":26003");
+	assert_null(strstr(text.brief, " more"));
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_master_that_returns_as_a_replica_ends_no_outage),
+	    cmocka_unit_test(an_outage_can_precede_the_first_poll),
+	    cmocka_unit_test(a_hang_begins_with_the_last_reply),
+	    cmocka_unit_test(a_quick_restart_of_a_cluster_master_is_an_outage),
+	    cmocka_unit_test(a_restart_of_the_master_is_a_cause),
+	    cmocka_unit_test(a_stall_of_the_master_makes_clients_wait),
+	    cmocka_unit_test(a_silent_master_is_a_possible_outage),
+	    cmocka_unit_test(servers_that_are_down_are_named),
+	    cmocka_unit_test(a_logged_cause_names_its_servers),
+	};
+	int failed = cmocka_run_group_tests(tests, NULL, NULL);
+
+	buf_free(&page);
+	return failed;
+}
