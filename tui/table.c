@@ -7,10 +7,9 @@
 /* --- layout -------------------------------------------------------------------------------- */
 
 /* Left-aligned text after a right-aligned number needs a wider gap. */
-static int gap_between(const struct table *t, const struct table_column *left,
-		       const struct table_column *right)
+static int gap_between(const struct table_column *left, const struct table_column *right)
 {
-	return left->right && !right->right && !t->dense ? 2 : 1;
+	return left->right && !right->right ? 2 : 1;
 }
 
 /* Sets each column's x. Returns the end of the last column. */
@@ -22,7 +21,7 @@ static int place_columns(struct table *t)
 	for (size_t i = 0; i < t->count; i++) {
 		if (t->width[i] <= 0)
 			continue;
-		end += before ? gap_between(t, before, &t->columns[i]) : 0;
+		end += before ? gap_between(before, &t->columns[i]) : 0;
 		t->x[i] = end;
 		end += t->width[i];
 		before = &t->columns[i];
@@ -115,8 +114,7 @@ static void choose_columns(struct fit *f, const size_t *order)
 		*width = column->rank == 0 && column->min_width + room > 0
 			     ? column->min_width + room
 			     : 0;
-		if (!t->dense)
-			return;
+		return;
 	}
 }
 

@@ -17,7 +17,7 @@
 #include "tui/list.h"
 #include "tui/pane.h"
 
-#define TABLE_COLUMNS_MAX 32
+#define TABLE_COLUMNS_MAX 48
 #define TABLE_CELL_BYTES  512
 /* A value for table_column.max_width: the column takes all the width that the other columns
  * leave. */
@@ -68,10 +68,6 @@ struct table {
 	enum style_role (*tint)(void *owner, size_t row);
 	int lines;     /* screen lines per table row; 0 means 1 */
 	bool untitled; /* no title line */
-	/* Selects a compact layout, for many columns of similar importance. Columns are one space
-	 * apart, and a column that does not fit leaves its space to narrower ones of higher
-	 * rank. */
-	bool dense;
 	const struct table_column *sorted; /* the sort column, marked in the titles, or NULL */
 	bool descending;                   /* the sort order is descending */
 	/* Whether the title line is shown. table_layout sets this, and `x` and `width`. */

@@ -91,9 +91,9 @@ libviews_a_SOURCES += \
 
 libviews_a_SOURCES += \
 	views/nodes/nodes.c \
-	views/nodes/nodes_columns.c views/nodes/nodes_columns.h \
+	views/nodes/node_cells.c views/nodes/nodes_columns.h \
 	views/nodes/nodes_folds.c \
-	views/nodes/nodes_private.h
+	views/nodes/node_cells.h views/nodes/nodes_folds.h
 
 libviews_a_SOURCES += \
 	views/problems/incident.c views/problems/incident_private.h \

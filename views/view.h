@@ -185,9 +185,7 @@ unsigned view_list_act(struct view *v, enum command cmd);
 
 extern const struct view_ops agreement_view, doctor_view, map_view, topology_view, replication_view, slots_view, events_view,
 	fleet_view, nodes_view, node_view, trends_view, last_failover_view, failovers_view, problems_view;
-/* What Enter does to the selected group of nodes: "open" or "close"; NULL: none is selected. */
-const char *nodes_view_enter(const struct view *v);
-/* The same for the topology. */
+/* What Enter does to the selected group of servers: "open" or "close"; NULL: none is selected. */
 const char *topology_view_enter(const struct view *v);
 /* Returns the selected step of the recovery plan, valid until the next rebuild; or NULL. */
 const struct plan_step *problems_view_step(const struct view *v);

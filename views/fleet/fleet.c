@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "views/events/event_rows.h"
 #include "views/master_name.h"
+#include "views/nodes/node_cells.h"
 #include "views/topology/server_table.h"
 
 #define WEIGHED_MAX 64 /* masters for which the order considers whether they can fail over */
@@ -148,7 +149,7 @@ static enum health add_master(struct fleet *f, const struct view_context *c, con
 	widen_to(&f->table.group_width, row.name, 0);
 	if (is_folded(row.deployment) && row.value <= 0 && !f->table.view.filter[0])
 		return row.health;
-	if (f->table.order != ORDER_WORST)
+	if (f->table.view.is_sorted)
 		row.value = table_order_of_group(&f->table, c, g).value;
 	add_candidate(f, c, row, verdict.text);
 	return row.health;
@@ -157,7 +158,7 @@ static enum health add_master(struct fleet *f, const struct view_context *c, con
 /* The largest value of its masters. */
 static double order_value_of_all(const struct fleet *f, const struct view_context *c, const struct deployment *d)
 {
-	double most = f->table.order == ORDER_NAME ? 0 : -1;
+	double most = node_columns[f->table.order].has_value ? -1 : 0;
 
 	for (size_t i = 0; is_folded(d) && i < d->group_count; i++)
 		most = larger(most, table_order_of_group(&f->table, c, d->groups[i]).value);
@@ -178,7 +179,7 @@ static void add_deployment(struct fleet *f, const struct view_context *c, const 
 	bool is_steady = is_folded(d) || d->group_count == 0;
 
 	master_names_free(&names);
-	row.value = f->table.order == ORDER_WORST ? larger(row.value, 0) : order_value_of_all(f, c, d);
+	row.value = f->table.view.is_sorted ? order_value_of_all(f, c, d) : larger(row.value, 0);
 	f->steady_rows += is_steady ? 1 : d->group_count;
 	widen_to(&f->table.badge_width, settings.label ? settings.label : "", settings.read_only ? 2 + !!settings.label : 0);
 	if (is_steady || d->kind == KIND_CLUSTER)
@@ -245,7 +246,7 @@ static void add_row(struct topology *t, const struct view_context *c, const stru
 	row->name = from->name;
 	row->is_folded = true;
 	list_add(&t->view.list, row->id);
-	if (from->health == HEALTH_CRITICAL && t->order == ORDER_WORST && (int)t->count <= t->height / 2)
+	if (from->health == HEALTH_CRITICAL && !t->view.is_sorted && (int)t->count <= t->height / 2)
 		t->view.list.pinned = t->count;
 	if (!g) {
 		row->health = from->health;
@@ -258,7 +259,7 @@ static void add_sorted_rows(struct fleet *f, const struct view_context *c)
 	struct order_entry *entries = mem_alloc((f->candidate_count + 1) * sizeof(*entries));
 
 	for (size_t i = 0; i < f->candidate_count; i++)
-		entries[i] = (struct order_entry){f->candidates[i].value, f->candidates[i].name, &f->candidates[i]};
+		entries[i] = (struct order_entry){f->candidates[i].value, f->candidates[i].name, &f->candidates[i], NULL};
 	table_order_sort(&f->table, entries, f->candidate_count);
 	list_begin(&f->table.view.list);
 	for (size_t i = 0; i < f->candidate_count; i++)
@@ -341,7 +342,7 @@ const struct view_ops fleet_view = {
     .uses_filter = true,
     .takes = fleet_takes,
     .first_hints = {CMD_ENTER},
-    .columns = table_order_names,
+    .columns = node_column_names,
     .sort = table_order_choose,
     .init = fleet_init,
     .done = fleet_done,

@@ -84,8 +84,6 @@ static const char *hint_label(enum command command, const struct view_context *c
 		return "open";
 	if (command == CMD_ENTER && topology_view_enter(v))
 		return topology_view_enter(v);
-	if (command == CMD_ENTER && nodes_view_enter(v))
-		return nodes_view_enter(v);
 	if (command == CMD_ENTER && v->ops == &problems_view)
 		return problems_view_enter(v, c);
 	if (command == CMD_ENTER && (v->ops == &doctor_view || load_view_leads_on(v)))

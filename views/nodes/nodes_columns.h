@@ -3,18 +3,18 @@
 #ifndef VIEWS_NODES_COLUMNS_H
 #define VIEWS_NODES_COLUMNS_H
 
-/* X(id, name, title, shape, help), in the order on the screen. The functions are in nodes_columns.c. A shape is one of
+/* X(id, name, title, shape, help), in the order on the screen. The functions are in node_cells.c. A shape is one of
  *   INFO(width, rank, member of struct info_facts, how, format); how: OF_ALL if Sentinels have it too, ROUNDED
  *   NUMERIC(width, rank, value, format)
- *   ORDERED(least width, most, rank, largest first, value, format)
- *   TEXTUAL(least width, most, rank, format)
+ *   ORDERED(least width, most, rank, largest first, value, text)
+ *   TEXTUAL(least width, most, rank, text)
  * On a narrow screen the highest rank goes first. */
 #define NODE_COLUMNS(X)                                                                            \
-	X(COLUMN_ADDRESS, "address", "node", TEXTUAL(12, 48, 0, put_address),                      \
+	X(COLUMN_ADDRESS, "address", "node", TEXTUAL(12, 48, 0, NULL),                             \
 	  "address, always the first column")                                                      \
-	X(COLUMN_ROLE, "role", "role", ORDERED(9, 9, 1, false, role_value, put_role),              \
+	X(COLUMN_ROLE, "role", "role", ORDERED(9, 9, 1, false, role_value, NULL),                  \
 	  "master, replica or sentinel")                                                           \
-	X(COLUMN_STATE, "state", "state", ORDERED(11, 60, 2, true, state_value, put_state),        \
+	X(COLUMN_STATE, "state", "state", ORDERED(11, 60, 2, true, state_value, NULL),             \
 	  "its state in words")                                                                    \
 	X(COLUMN_GROUP, "group", "group", TEXTUAL(10, 24, 16, put_group),                          \
 	  "the master or shard that it belongs to")                                                \
@@ -46,18 +46,18 @@
 	  "keys in all databases")                                                                 \
 	X(COLUMN_SLOTS, "slots", "slots", NUMERIC(7, 17, slots_value, put_number),                 \
 	  "cluster: slots that it owns")                                                           \
-	X(COLUMN_DELAY, "delay", "lag time", NUMERIC(9, 6, delay_value, put_delay),                \
+	X(COLUMN_DELAY, "delay", "lag time", NUMERIC(9, 6, delay_value, NULL),                     \
 	  "replica: age of the oldest write that it lacks")                                        \
-	X(COLUMN_DELAY_BAR, "delay-bar", "", NUMERIC(13, 6, delay_value, put_delay),               \
-	  "replica: the lag time as a bar")                                                         \
-	X(COLUMN_LAG, "lag", "lag size", NUMERIC(9, 8, lag_value, put_lag),                        \
-	  "replica: replication lag in bytes")                                          \
+	X(COLUMN_DELAY_BAR, "delay-bar", "", NUMERIC(13, 6, delay_value, NULL),                    \
+	  "replica: the lag time as a bar")                                                        \
+	X(COLUMN_LAG, "lag", "lag size", NUMERIC(9, 8, lag_value, NULL),                           \
+	  "replica: replication lag in bytes")                                                     \
 	X(COLUMN_OFFSET, "offset", "offset", INFO(17, 24, master_repl_offset, 0, put_number),      \
 	  "replication offset")                                                                    \
 	X(COLUMN_PRIORITY, "priority", "prio", NUMERIC(7, 23, priority_value, put_priority),       \
 	  "replica: priority for promotion; never: 0")                                             \
 	X(COLUMN_REPLICAS, "replicas", "replicas", INFO(10, 20, connected_slaves, 0, put_count),   \
-	  "number of its replicas")                                                               \
+	  "number of its replicas")                                                                \
 	X(COLUMN_FOLLOWS, "follows", "follows", TEXTUAL(16, 24, 22, put_follows),                  \
 	  "replica: its master")                                                                   \
 	X(COLUMN_LATENCY, "latency", "latency", NUMERIC(9, 9, latency_value, put_latency),         \

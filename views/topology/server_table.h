@@ -1,7 +1,7 @@
 /*
- * The table of servers and masters, for the dashboard, the fleet and a single host. Its columns
- * depend on the width and the names, never on a state. Words get the room that the figures leave,
- * or a row of their own.
+ * The table of servers and masters, for the dashboard, the fleet, the list of servers and a single
+ * host. Its columns depend on the width and the names, never on a state. Words get the room that
+ * the figures leave, or a row of their own.
  */
 #ifndef VIEWS_SERVER_TABLE_H
 #define VIEWS_SERVER_TABLE_H
@@ -35,7 +35,7 @@ enum table_part {
 /* The layout of one frame. It points into itself, so do not copy it. */
 struct server_table {
 	struct table table;
-	struct table_column columns[TABLE_PARTS];
+	struct table_column columns[TABLE_PARTS + COLUMN_COUNT]; /* then those of topology.more */
 	const struct topology *topology;
 	int width;
 	int indent, role_x, state_x; /* in a server's row */
@@ -46,6 +46,8 @@ struct server_table {
 
 void server_table_lay_out(struct server_table *s, const struct topology *t,
 			  const struct view_context *c, int width);
+/* True if one of the parts shows what that column does. */
+bool server_table_has_column(enum node_column column);
 /* Returns the part of a row's line p that its words may use. */
 struct pane server_table_words(const struct server_table *s, const struct topo_row *row,
 			       const struct pane *p);
@@ -68,15 +70,15 @@ struct order_entry {
 	double value; /* negative: unknown */
 	const char *name;
 	const void *item;
+	const char *text; /* NULL: the column has none */
 };
 
-extern const char *const table_order_names[ORDER_COUNT + 1];
-
-struct order_entry table_order_of_node(const struct topology *t, const struct view_context *c,
+bool table_order_descends(const struct topology *t);
+struct order_entry table_order_of_node(struct topology *t, const struct view_context *c,
 				       const struct node *n);
 struct order_entry table_order_of_group(const struct topology *t, const struct view_context *c,
 					const struct group *g);
-/* Sorts the largest value first, unknown ones last, and equal ones by name. */
+/* Unknown values come last, and equal ones are sorted by name. */
 void table_order_sort(const struct topology *t, struct order_entry *entries, size_t count);
 /* For view_ops.sort. */
 bool table_order_choose(struct view *v, const char *name);

@@ -4,6 +4,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "views/meter.h"
+#include "views/nodes/node_cells.h"
 #include "views/topology/server_table.h"
 
 #define ROLE_WIDTH    9  /* "sentinel" and a gap */
@@ -16,25 +17,25 @@
 
 /* A narrow table drops the highest rank first. */
 static const struct table_column all_columns[TABLE_PARTS] = {
-    [PART_NAME] = {.title = "  node", .sort = ORDER_NAME + 1},
+    [PART_NAME] = {.title = "  node", .sort = COLUMN_ADDRESS + 1},
     [PART_BADGE] = {.title = ""},
     [PART_SERVER] = {.title = "server", .rank = 1},
     [PART_REPLICAS] = {.title = "replicas", .rank = 4, .right = true},
-    [PART_FAILOVER] = {.title = "failover", .sort = ORDER_WORST + 1},
+    [PART_FAILOVER] = {.title = "failover", .sort = COLUMN_STATE + 1},
     [PART_WORDS] = {.title = "", .max_width = TABLE_REST},
     [PART_BYTES] = {.title = "", .min_width = 7, .rank = 8, .right = true},
-    [PART_DELAY] = {.title = "lag", .min_width = 6, .right = true, .sort = ORDER_LAG + 1},
+    [PART_DELAY] = {.title = "lag", .min_width = 6, .right = true, .sort = COLUMN_DELAY + 1},
     [PART_BAR] = {.title = "", .min_width = 6, .max_width = 18, .rank = 6, .right = true},
     [PART_OPS] =
-	{.title = "ops/s", .min_width = 5, .rank = 2, .right = true, .sort = ORDER_OPS + 1},
+	{.title = "ops/s", .min_width = 5, .rank = 2, .right = true, .sort = COLUMN_OPS + 1},
     [PART_TRAFFIC] = {.title = "", .min_width = 5, .max_width = 16, .rank = 7, .right = true},
     [PART_MEMORY] =
-	{.title = "memory", .min_width = 7, .rank = 3, .right = true, .sort = ORDER_MEMORY + 1},
+	{.title = "memory", .min_width = 7, .rank = 3, .right = true, .sort = COLUMN_MEMORY + 1},
     [PART_METER] = {.title = "", .min_width = 5, .max_width = 10, .rank = 10, .right = true},
     [PART_CLIENTS] =
-	{.title = "clients", .min_width = 7, .rank = 9, .right = true, .sort = ORDER_CLIENTS + 1},
-    [PART_VERSION] = {.title = "version", .min_width = 8, .rank = 11, .right = true},
-    [PART_UPTIME] = {.title = "uptime", .min_width = 7, .rank = 12, .right = true},
+	{.title = "clients", .min_width = 7, .rank = 9, .right = true, .sort = COLUMN_CLIENTS + 1},
+    [PART_VERSION] = {.title = "version", .min_width = 8, .rank = 11, .right = true, .sort = COLUMN_VERSION + 1},
+    [PART_UPTIME] = {.title = "uptime", .min_width = 7, .rank = 12, .right = true, .sort = COLUMN_UPTIME + 1},
     [PART_LAST_WORDS] = {.title = "", .max_width = TABLE_REST, .rank = 5},
 };
 
@@ -93,21 +94,59 @@ static void size_for_fleet(struct server_table *s)
 	s->columns[PART_LAST_WORDS].min_width = s->width < WIDE_COLUMNS ? 0 : s->width / 4;
 }
 
+/* Returns the part that draws a column of lag, or else PART_NAME. */
+static enum table_part lag_part_of(enum node_column column)
+{
+	static const enum table_part parts[COLUMN_COUNT] = {[COLUMN_LAG] = PART_BYTES, [COLUMN_DELAY] = PART_DELAY, [COLUMN_DELAY_BAR] = PART_BAR};
+
+	return parts[column];
+}
+
+bool server_table_has_column(enum node_column column)
+{
+	for (size_t i = 0; i < TABLE_PARTS; i++)
+		if (all_columns[i].sort == (int)column + 1)
+			return true;
+	return column == COLUMN_SHARE || lag_part_of(column) != PART_NAME;
+}
+
+/* Alone, they appear in their order and the first in any case. Else they get what is left. */
+static void add_more_columns(struct server_table *s, const struct more_columns *more)
+{
+	for (enum table_part part = PART_BYTES; more->are_alone && part <= PART_UPTIME; part++)
+		s->columns[part].min_width = 0;
+	if (more->hide_words)
+		s->columns[PART_WORDS].min_width = 0;
+	for (size_t i = 0; i < more->count; i++) {
+		const struct node_column_info *info = &node_columns[more->ids[i]];
+
+		s->columns[s->table.count++] = (struct table_column){
+		    .title = node_column_title(more->ids[i]),
+		    .min_width = info->min - 1,
+		    .max_width = info->max - 1,
+		    .rank = more->are_alone ? (int)i : all_columns[PART_UPTIME].rank + info->priority,
+		    .right = !info->left,
+		    .sort = (int)more->ids[i] + 1,
+		    .paint_title = more->ids[i] == COLUMN_DELAY_BAR ? lag_draw_scale : NULL};
+	}
+}
+
 void server_table_lay_out(struct server_table *s, const struct topology *t,
 			  const struct view_context *c, int width)
 {
 	*s = (struct server_table){.topology = t, .width = width};
-	memcpy(s->columns, all_columns, sizeof(s->columns));
+	memcpy(s->columns, all_columns, sizeof(all_columns));
 	s->table = (struct table){.columns = s->columns,
 				  .count = TABLE_PARTS,
 				  .untitled = true,
-				  .descending = (t->order != ORDER_NAME) != t->is_reversed};
+				  .descending = table_order_descends(t)};
 	size_for_servers(s);
 	if (t->form == FORM_FOLDED)
 		size_for_masters(s);
 	if (t->is_fleet)
 		size_for_fleet(s);
-	for (size_t i = 0; t->order != ORDER_WORST && i < TABLE_PARTS; i++)
+	add_more_columns(s, &t->more);
+	for (size_t i = 0; t->view.is_sorted && i < s->table.count; i++)
 		if (s->columns[i].sort == (int)t->order + 1)
 			s->table.sorted = &s->columns[i];
 	table_layout(&s->table, &(struct list){0}, 1, width);
@@ -121,7 +160,10 @@ static bool has_figure(const struct topo_row *row, enum table_part part)
 	if (part <= PART_BAR)
 		return row->lag.bytes != FACT_UNKNOWN || row->lag.syncing ||
 		       (part == PART_DELAY && row->lag.in_records);
-	return !row->silent && (row->role != ROLE_SENTINEL || part >= PART_VERSION);
+	if (row->silent || part >= PART_VERSION)
+		return !row->silent && (row->kind != ROW_NODE || row->node_id != 0);
+	/* Only the list of servers has the load of a Sentinel. */
+	return row->role != ROLE_SENTINEL || (row->cells && (part == PART_OPS || part == PART_CLIENTS));
 }
 
 struct pane server_table_words(const struct server_table *s, const struct topo_row *row,
@@ -133,6 +175,9 @@ struct pane server_table_words(const struct server_table *s, const struct topo_r
 
 	if (row->is_folded)
 		return pane_sub(p, 0, table->x[own], 1, table->width[own]);
+	for (size_t i = table->count; i-- > TABLE_PARTS;)
+		if (table->width[i] > 0)
+			end = table->x[i] - 1;
 	for (enum table_part part = PART_UPTIME; part >= PART_BYTES; part--)
 		if (table->width[part] > 0 && has_figure(row, part))
 			end = table->x[part] - 1;
@@ -141,31 +186,15 @@ struct pane server_table_words(const struct server_table *s, const struct topo_r
 
 /* --- figures ---------------------------------------------------------------------------------- */
 
-static void uptime_text(int64_t seconds, char out[static UNITS_BYTES])
-{
-	const int64_t hour = 3600, day = 24 * hour;
-
-	if (seconds < 0)
-		text_format(out, UNITS_BYTES, "?");
-	else if (seconds < 60)
-		text_format(out, UNITS_BYTES, "<1 m");
-	else if (seconds < hour)
-		text_format(out, UNITS_BYTES, "%d m", (int)(seconds / 60));
-	else if (seconds < 2 * day)
-		text_format(out, UNITS_BYTES, "%d h", (int)(seconds / hour));
-	else
-		text_format(out, UNITS_BYTES, "%lld d", (long long)(seconds / day));
-}
-
 static const char *figure_text(const struct topo_row *row, enum table_part part,
-			       char out[static UNITS_BYTES])
+			       char out[static NODE_CELL_BYTES])
 {
 	if (part == PART_VERSION)
 		return row->version[0] ? row->version : "?";
 	if (part == PART_MEMORY && row->memory_percent >= 0)
 		return totals_percent_text(row->memory_percent, out);
 	if (part == PART_UPTIME)
-		uptime_text(row->uptime_s, out);
+		node_value_text(COLUMN_UPTIME, row->uptime_s, out);
 	else if (part == PART_MEMORY)
 		units_bytes(row->memory_bytes, out);
 	else
@@ -198,7 +227,7 @@ static void draw_traffic(const struct server_table *s, const struct view_context
 static void draw_figure(const struct server_table *s, const struct view_context *c,
 			const struct topo_row *row, enum table_part part, const struct pane *cell)
 {
-	char text[UNITS_BYTES];
+	char text[NODE_CELL_BYTES];
 
 	if (part == PART_DELAY && !row->lag.in_records) {
 		lag_draw_delay(cell, &row->lag);
@@ -216,6 +245,26 @@ static void draw_figure(const struct server_table *s, const struct view_context 
 	}
 }
 
+static void draw_more_columns(const struct server_table *s, const struct view_context *c, const struct topo_row *row, const struct pane *p)
+{
+	enum style_role style = row->stale ? STYLE_STALE : STYLE_TEXT;
+
+	for (size_t i = TABLE_PARTS; i < s->table.count; i++) {
+		const struct pane cell = pane_sub(p, 0, s->table.x[i], 1, s->table.width[i]);
+		enum table_part lag = lag_part_of(s->topology->more.ids[i - TABLE_PARTS]);
+		const char *text = row->cells[i - TABLE_PARTS];
+
+		if (cell.width <= 0)
+			continue;
+		if (lag != PART_NAME && has_figure(row, lag))
+			draw_figure(s, c, row, lag, &cell);
+		else if (s->columns[i].right)
+			pane_text_right(&cell, 0, 0, cell.width, style, text);
+		else
+			addr_draw(&cell, 0, 0, cell.width, style, text);
+	}
+}
+
 void server_table_draw_figures(const struct server_table *s, const struct view_context *c,
 			       const struct topo_row *row, const struct pane *p)
 {
@@ -224,7 +273,8 @@ void server_table_draw_figures(const struct server_table *s, const struct view_c
 
 		if (cell.width > 0 && has_figure(row, part))
 			draw_figure(s, c, row, part, &cell);
-		else if (row->is_folded && s->columns[part].sort != 0)
+		else if (row->is_folded && s->columns[part].sort != 0 && part < PART_VERSION)
 			pane_text_right(&cell, 0, 0, cell.width, STYLE_DIM, "-");
 	}
+	draw_more_columns(s, c, row, p);
 }

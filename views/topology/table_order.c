@@ -2,67 +2,78 @@
 #include <string.h>
 
 #include "base/port.h"
+#include "views/nodes/node_cells.h"
 #include "views/topology/server_table.h"
 
 #define SHARES_FROM 1e15 /* a share of maxmemory sorts above any size */
 
-const char *const table_order_names[ORDER_COUNT + 1] = {
-    [ORDER_WORST] = "worst", [ORDER_NAME] = "name",     [ORDER_LAG] = "lag",
-    [ORDER_OPS] = "ops",     [ORDER_MEMORY] = "memory", [ORDER_CLIENTS] = "clients"};
+/* In the order of the key that sorts. */
+static const enum node_column orders[] = {COLUMN_STATE, COLUMN_DELAY, COLUMN_OPS, COLUMN_MEMORY, COLUMN_CLIENTS, COLUMN_ADDRESS};
 
-/* Figures are rounded as they are shown, so that rows that look the same stay in place. */
-static double value_of(const struct view_context *c, enum table_order order, const struct node *n)
+static enum node_column order_of(const struct topology *t)
 {
-	struct lag lag;
+	return t->view.is_sorted ? t->order : COLUMN_STATE;
+}
 
-	if (order == ORDER_NAME)
+bool table_order_descends(const struct topology *t)
+{
+	return node_columns[order_of(t)].falls != t->is_reversed;
+}
+
+static double value_of(const struct topology *t, const struct view_context *c, const struct node *n)
+{
+	enum node_column order = order_of(t);
+
+	if (!node_columns[order].has_value)
 		return 0;
-	if (order == ORDER_LAG && n && node_role(c->model, n) == ROLE_REPLICA) {
-		lag_shown(c->model, n, c->now_ms, &lag);
-		const struct lag_cells cells = lag_cells_of(c, n, &lag);
-
-		return (double)lag_cells_rank(&cells);
-	}
-	if (order == ORDER_LAG || !n || !node_answers(n))
+	if (!n || (node_column_gets_outdated(order) && !node_answers(n)))
 		return -1;
-	if (order != ORDER_MEMORY)
-		return (double)units_calm(order == ORDER_OPS ? n->info.ops_per_sec
-							     : n->info.connected_clients);
-	if (totals_memory_percent(n) >= 0)
-		return SHARES_FROM + (double)(int64_t)(totals_memory_percent(n) + 0.5);
-	return (double)units_calm(n->info.used_memory_bytes);
+	if (order == COLUMN_MEMORY && !t->more.are_alone && totals_memory_percent(n) >= 0)
+		return SHARES_FROM + (double)node_column_value(COLUMN_SHARE, c, n);
+	return (double)node_column_value(order, c, n);
 }
 
-struct order_entry table_order_of_node(const struct topology *t, const struct view_context *c,
-				       const struct node *n)
+struct order_entry table_order_of_node(struct topology *t, const struct view_context *c, const struct node *n)
 {
-	return (struct order_entry){value_of(c, t->order, n), node_short_name(c->model, n), n};
+	const struct node_column_info *column = &node_columns[order_of(t)];
+	struct order_entry entry = {.value = value_of(t, c, n), .name = node_short_name(c->model, n), .item = n};
+	char text[NODE_CELL_BYTES];
+
+	if (column->text && !column->has_value) {
+		entry.text = arena_copy(&t->view.texts, node_cell_text(order_of(t), c, n, text));
+		entry.value = text[0] ? 0 : -1;
+	}
+	return entry;
 }
 
-struct order_entry table_order_of_group(const struct topology *t, const struct view_context *c,
-					const struct group *g)
+/* A master's row has its own figures, and the lag of its slowest replica. */
+struct order_entry table_order_of_group(const struct topology *t, const struct view_context *c, const struct group *g)
 {
+	struct order_entry entry = {.name = g->name, .item = g};
 	struct lag_cells worst = LAG_CELLS_NONE;
+	enum node_column order = order_of(t);
 
-	if (t->order != ORDER_LAG)
-		return (struct order_entry){
-		    value_of(c, t->order, model_node(c->model, g->master_id)), g->name, g};
-	lag_cells_find_worst(c, g, &worst);
-	return (struct order_entry){(double)lag_cells_rank(&worst), g->name, g};
+	if (order == COLUMN_DELAY || order == COLUMN_DELAY_BAR || order == COLUMN_LAG) {
+		lag_cells_find_worst(c, g, &worst);
+		entry.value = (double)lag_cells_rank(&worst);
+	} else {
+		entry.value = value_of(t, c, model_node(c->model, g->master_id));
+	}
+	return entry;
 }
 
 static int compare(const void *left, const void *right, void *topology)
 {
 	const struct order_entry *a = left, *b = right;
 	const struct topology *t = topology;
-	int sign = t->is_reversed ? -1 : 1;
+	int sign = table_order_descends(t) ? -1 : 1;
+	int order = a->text ? strverscmp(a->text, b->text) : (a->value > b->value) - (a->value < b->value);
 
 	if ((a->value < 0) != (b->value < 0))
 		return a->value < 0 ? 1 : -1;
-	if (a->value >= 0 && (a->value > b->value || a->value < b->value))
-		return a->value > b->value ? -sign : sign;
-	int order = strverscmp(a->name, b->name) * (t->order == ORDER_NAME ? sign : 1);
-
+	if (a->value >= 0 && order != 0)
+		return order * sign;
+	order = strverscmp(a->name, b->name) * (order_of(t) == COLUMN_ADDRESS ? sign : 1);
 	return order != 0 ? order : (a->item > b->item) - (a->item < b->item);
 }
 
@@ -72,26 +83,35 @@ void table_order_sort(const struct topology *t, struct order_entry *entries, siz
 		port_sort(entries, count, sizeof(*entries), compare, (void *)(uintptr_t)t);
 }
 
-static void set_order(struct view *v, enum table_order order, bool is_reversed)
+static void set_order(struct view *v, enum node_column order, bool is_reversed)
 {
 	struct topology *t = topology_of(v);
 
 	t->order = order;
 	t->is_reversed = is_reversed;
-	view_order_changed(v, order != ORDER_WORST);
+	view_order_changed(v, order != COLUMN_STATE || is_reversed);
 }
 
 bool table_order_choose(struct view *v, const char *name)
 {
 	const struct topology *t = topology_of(v);
+	enum node_column order = strcmp(name, "name") == 0 ? COLUMN_ADDRESS : node_column_find(name, strlen(name));
 
-	for (enum table_order order = 0; order < ORDER_COUNT; order++) {
-		if (strcmp(table_order_names[order], name) != 0)
-			continue;
-		set_order(v, order, order == t->order && order != ORDER_WORST && !t->is_reversed);
-		return true;
-	}
-	return false;
+	if (order != COLUMN_COUNT)
+		set_order(v, order, order == t->order && (v->is_sorted || order == COLUMN_STATE) && !t->is_reversed);
+	return order != COLUMN_COUNT;
+}
+
+static enum node_column next_order(const struct topology *t)
+{
+	bool has_own = t->more.are_alone && t->more.count > 0;
+	const enum node_column *ids = has_own ? t->more.ids : orders;
+	size_t count = has_own ? t->more.count : sizeof(orders) / sizeof(orders[0]);
+
+	for (size_t i = 0; i + 1 < count; i++)
+		if (ids[i] == order_of(t))
+			return ids[i + 1];
+	return ids[0];
 }
 
 /* A row of words belongs to the row above, so the cursor passes it. */
@@ -110,9 +130,9 @@ unsigned table_act(struct view *v, enum command cmd)
 	struct topology *t = topology_of(v);
 
 	if (cmd == CMD_SORT_NEXT)
-		set_order(v, (t->order + 1) % ORDER_COUNT, false);
+		set_order(v, next_order(t), false);
 	else if (cmd == CMD_SORT_REVERSE)
-		set_order(v, t->order == ORDER_WORST ? ORDER_NAME : t->order, !t->is_reversed);
+		set_order(v, order_of(t), !t->is_reversed);
 	else if (cmd == CMD_BACK)
 		return view_drop_filter(v) ? EFFECT_REDRAW : EFFECT_NONE;
 	else

@@ -197,10 +197,7 @@ static void list_again(struct topology *t)
 	bool chosen = l->chosen;
 
 	l->chosen = true;
-	list_begin(l);
-	for (size_t i = 0; i < t->count; i++)
-		list_add(l, t->rows[i].id);
-	list_end(l);
+	topology_list_rows(t);
 	l->chosen = chosen;
 }
 

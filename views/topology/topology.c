@@ -18,6 +18,7 @@
 #include "analysis/reach/access.h"
 #include "views/topology/server_table.h"
 #include "views/health_order.h"
+#include "views/nodes/node_cells.h"
 #include "analysis/failover/readiness_votes.h"
 #include "model/contact.h"
 #include "model/sentinel/sides.h"
@@ -303,7 +304,7 @@ static void groups_add(struct topology *t, const struct view_context *c, const s
 	struct ranked_group *ranked = health_order_groups(c, d, t->crowded);
 	size_t count = d->group_count, sentinels_at = count;
 
-	if (t->order != ORDER_WORST)
+	if (t->view.is_sorted)
 		sort_groups(t, c, ranked, count);
 	else if (t->crowded && a_sentinel_is_away(c))
 		while (sentinels_at > 0 && !ranked[sentinels_at - 1].is_bad)
@@ -407,16 +408,21 @@ static void topology_reveal(struct view *v, const struct selection *s)
 		topology_of(v)->open_id = s->group_id != 0 ? ID_GROUP | s->group_id : ID_SENTINELS;
 }
 
+void topology_list_rows(struct topology *t)
+{
+	list_begin(&t->view.list);
+	for (size_t i = 0; i < t->count; i++)
+		list_add(&t->view.list, t->rows[i].id);
+	list_end(&t->view.list);
+}
+
 /* A cursor that nobody has moved, or whose row is gone, stays with its group. */
 static void list_rows(struct topology *t, const struct view_context *c, uint32_t group_id)
 {
 	struct list *l = &t->view.list;
 	bool chosen = l->chosen, held = l->held;
 
-	list_begin(l);
-	for (size_t i = 0; i < t->count; i++)
-		list_add(l, t->rows[i].id);
-	list_end(l);
+	topology_list_rows(t);
 	if (!l->chosen && view_select(&t->view, c, &(struct selection){.group_id = group_id})) {
 		l->chosen = chosen;
 		l->held = held;
@@ -460,9 +466,9 @@ const char *topology_view_enter(const struct view *v)
 {
 	const struct topology *t = topology_of(v);
 
-	if (v->ops != &topology_view || v->list.selected >= t->count || !t->rows[v->list.selected].can_fold)
+	if ((v->ops != &topology_view && v->ops != &nodes_view) || v->list.selected >= t->count || !t->rows[v->list.selected].can_fold)
 		return NULL;
-	return t->rows[v->list.selected].is_folded ? "open" : "close";
+	return t->rows[v->list.selected].is_folded || t->rows[v->list.selected].is_closed ? "open" : "close";
 }
 
 /* The list has at most one open row, and scrolls so that its members are visible. */
@@ -505,7 +511,7 @@ const struct view_ops topology_view = {
     .rebuild = topology_rebuild,
     .draw = topology_draw,
     .takes = topology_takes,
-    .columns = table_order_names,
+    .columns = node_column_names,
     .sort = table_order_choose,
     .by_hint = "map",
     .act = topology_act,

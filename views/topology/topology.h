@@ -3,13 +3,11 @@
 #define VIEWS_TOPOLOGY_H
 
 #include "views/lag_cells.h"
+#include "views/nodes/nodes_columns.h"
 #include "views/parts.h"
 #include "views/topology/master_marks.h"
 
 enum row_kind { ROW_GROUP, ROW_NOTE, ROW_NODE, ROW_HEADING, ROW_WORDS };
-
-/* In the order of the key that sorts. */
-enum table_order { ORDER_WORST, ORDER_LAG, ORDER_OPS, ORDER_MEMORY, ORDER_CLIENTS, ORDER_NAME, ORDER_COUNT };
 
 /* Each form is shorter than the one before. The pane uses the first that fits. */
 enum topo_form {
@@ -81,11 +79,21 @@ struct topo_row {
 	int64_t uptime_s, clients, ops, memory_bytes;
 	double memory_percent; /* negative: it has no maxmemory */
 	struct lag_cells lag;
+	const char **cells; /* the list of servers: a text for each of topology.more */
 	bool can_fold, is_folded;
+	bool is_closed; /* a group in that list */
 	/* A folded group has its master's numbers, and the longest lag. */
 	const char *server, *failover;
 	enum style_role failover_style;
 	size_t replicas, replicas_up;
+};
+
+/* The columns that the list of servers adds. */
+struct more_columns {
+	enum node_column ids[COLUMN_COUNT];
+	size_t count;
+	bool are_alone;  /* they replace the dashboard's figures */
+	bool hide_words; /* and the role and the state */
 };
 
 struct topology {
@@ -96,9 +104,11 @@ struct topology {
 	int role_width; /* of a flat table, including the column gap */
 	bool filled_all;
 	struct owned *owned; /* cluster: by owner */
-	bool is_fleet;
+	bool is_fleet, is_list;
+	struct more_columns more;
+	char caption[96]; /* follows the title */
 	double traffic_scale; /* of the fleet */
-	enum table_order order;
+	enum node_column order; /* while view.is_sorted */
 	bool is_reversed;
 	bool has_word_rows;  /* they are added when the rows are first drawn */
 	int height;          /* available for rows; 0: not drawn yet */
@@ -127,6 +137,7 @@ static inline struct topology *topology_of(const struct view *v)
 
 /* topology.c */
 void topology_clear(struct topology *t); /* begins a rebuild */
+void topology_list_rows(struct topology *t); /* ends it */
 void topology_selection(const struct view *v, struct selection *out);
 /* The number of rows in that form, without those that come and go with problems. */
 size_t topology_steady_rows(const struct view_context *c, enum topo_form form);

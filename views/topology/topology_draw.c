@@ -43,7 +43,8 @@ static void draw_words_and_figures(const struct server_table *s, const struct vi
 {
 	const struct pane words = server_table_words(s, row, p);
 
-	table_words_draw(row, &words);
+	if (!s->topology->more.hide_words)
+		table_words_draw(row, &words);
 	server_table_draw_figures(s, c, row, p);
 }
 
@@ -54,8 +55,9 @@ static void draw_node(const struct server_table *s, const struct view_context *c
 
 	x = pane_glyph(p, 0, x, health_style(row->health), health_glyph(row->health)) + 1;
 	addr_draw(p, 0, x, s->role_x - 1 - x, row->stale && row->health < HEALTH_WARNING ? STYLE_STALE : STYLE_STRONG, row->name);
-	pane_text(p, 0, s->role_x, -1, row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role),
-		  row->role_text);
+	if (!s->topology->more.hide_words)
+		pane_text(p, 0, s->role_x, -1, row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role),
+			  row->role_text);
 	draw_letter(p, 0, 0, row);
 	draw_words_and_figures(s, c, row, p);
 	if (row->health >= HEALTH_WARNING)
@@ -236,6 +238,8 @@ void topology_draw_flat_titles(const struct topology *t, const struct view_conte
 /* The titles get a row of their own only if that costs no form and no room for notes. */
 static bool has_title_row(const struct topology *t, const struct view_context *c, int height)
 {
+	if (t->is_list)
+		return height >= 3;
 	return height >= 16 || (!t->is_fleet && (size_t)height > topology_steady_rows(c, FORM_FULL) + NOTE_ROWS);
 }
 
@@ -243,10 +247,11 @@ static void draw_titles(const struct server_table *s, const struct pane *p, cons
 {
 	const struct view *v = &s->topology->view;
 	const struct pane line = has_row ? pane_sub(in, 0, 0, 1, in->width) : pane_sub(p, 0, 1, in->y > p->y, in->width);
-	int title = 1 + text_width(v->ops->title) + (v->filter[0] ? 3 + text_width(v->filter) : 0);
+	int title = 1 + text_width(v->ops->title) + (v->filter[0] ? 3 + text_width(v->filter) : 0) +
+		    (s->topology->caption[0] ? 2 + text_width(s->topology->caption) : 0);
 
 	table_draw_titles(&s->table, &v->list, &line, has_row ? 0 : title);
-	if (has_row && s->topology->form != FORM_FOLDED) {
+	if (has_row && s->topology->form != FORM_FOLDED && !s->topology->more.hide_words) {
 		pane_text(&line, 0, s->role_x, -1, STYLE_DIM, "role");
 		pane_text(&line, 0, s->state_x, s->table.x[PART_WORDS] + s->table.width[PART_WORDS] - s->state_x, STYLE_DIM, "state");
 	}
@@ -255,7 +260,7 @@ static void draw_titles(const struct server_table *s, const struct pane *p, cons
 void topology_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
 	struct topology *t = topology_of(v);
-	const struct pane in = view_frame(v, p, "", focused);
+	const struct pane in = view_frame(v, p, t->caption, focused);
 	bool titled = has_title_row(t, c, in.height);
 	const struct pane rows = pane_sub(&in, titled, 0, in.height - titled, in.width);
 	bool refits = (t->height != rows.height || t->width != rows.width) &&
@@ -273,7 +278,7 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 		return;
 	}
 	server_table_lay_out(&d.layout, t, c, in.width);
-	if (!t->has_word_rows)
+	if (!t->has_word_rows && !t->more.hide_words)
 		table_words_add_rows(t, &d.layout, c, &rows);
 	t->has_word_rows = true;
 	d.layout.table.owner = &d;

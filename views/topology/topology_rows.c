@@ -16,6 +16,7 @@
 #include "analysis/health/problem_format.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/replication/lag.h"
+#include "views/nodes/node_cells.h"
 #include "views/topology/topology.h"
 #include "views/totals.h"
 #include "analysis/failover/readiness_votes.h"
@@ -472,8 +473,23 @@ void topology_fill_marks(struct topology *t, struct topo_row *row, const struct 
 	if (row->is_folded)
 		return;
 	row->marks.has[MARK_TWO_MASTERS] = false; /* the second one has its own row */
-	if (!t->lettered)
+	if (!t->lettered && !t->is_list)
 		row->marks.has[MARK_NO_FAILOVER] = false; /* the heading has that */
+}
+
+/* The last figures of a server that is down become "-": not every terminal shows a faint style. */
+static void fill_cells(const struct topology *t, struct topo_row *row, const struct view_context *c)
+{
+	const struct node *n = model_node(c->model, row->node_id);
+	bool is_down = row->stale && row->health >= HEALTH_WARNING;
+	char text[NODE_CELL_BYTES];
+
+	row->cells = arena_alloc(row->texts, (t->more.count + 1) * sizeof(*row->cells));
+	for (size_t i = 0; i < t->more.count; i++) {
+		const char *cell = n ? node_cell_text(t->more.ids[i], c, n, text) : "";
+
+		row->cells[i] = is_down && cell[0] && node_column_gets_outdated(t->more.ids[i]) ? "-" : arena_copy(row->texts, cell);
+	}
 }
 
 void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *shown)
@@ -497,6 +513,8 @@ void topology_fill_row(struct topology *t, struct topo_row *row, const struct vi
 		fill_note(t, row, c);
 	else if (row->kind == ROW_NODE)
 		topology_fill_node(t, row, c);
+	if (t->is_list)
+		fill_cells(t, row, c);
 	topology_fill_marks(t, row, c);
 	row->state = view_copy_with_names(c, row->texts, row->state);
 }

@@ -136,7 +136,7 @@ static void tree_link(const struct model *m, const struct group *g, struct tree_
 	}
 }
 
-static void sort_members(const struct topology *t, const struct view_context *c, const struct node **members, size_t count)
+static void sort_members(struct topology *t, const struct view_context *c, const struct node **members, size_t count)
 {
 	struct order_entry *entries = mem_alloc((count + 1) * sizeof(*entries));
 
@@ -148,14 +148,14 @@ static void sort_members(const struct topology *t, const struct view_context *c,
 	free(entries);
 }
 
-static size_t members_of(const struct topology *t, const struct view_context *c, const struct group *g, bool worst_first,
+static size_t members_of(struct topology *t, const struct view_context *c, const struct group *g, bool worst_first,
 			 const struct node **out)
 {
 	size_t count = 0;
 
 	FOR_EACH_MEMBER(n, c->model, g)
 		out[count++] = n;
-	if (t->order != ORDER_WORST)
+	if (t->view.is_sorted)
 		sort_members(t, c, out, count);
 	else if (worst_first)
 		health_order_members(c, out, count);

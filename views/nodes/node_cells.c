@@ -1,4 +1,5 @@
-/* What the columns of the table of nodes say. */
+#include "views/nodes/node_cells.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -8,8 +9,7 @@
 #include "base/units.h"
 #include "model/server_kind.h"
 #include "analysis/replication/lag.h"
-#include "views/nodes/nodes_private.h"
-#include "views/topology/topology.h"
+#include "views/lag_cells.h"
 #include "views/totals.h"
 #include "analysis/state/server_state.h"
 
@@ -24,7 +24,7 @@ static int64_t role_value(const struct view_context *c, const struct node *n)
 
 static int64_t state_value(const struct view_context *c, const struct node *n)
 {
-	return node_lead(c->model, n, c->now_ms).health;
+	return node_row_health(c->model, n, node_lead(c->model, n, c->now_ms).health);
 }
 
 /* Versions in their order: 7.0.15 behind 7.0.9. */
@@ -95,6 +95,7 @@ static int64_t input_value(const struct view_context *c, const struct node *n)
 	(void)c;
 	return bytes_value(n, n->info.input_kbps);
 }
+
 static int64_t output_value(const struct view_context *c, const struct node *n)
 {
 	(void)c;
@@ -121,7 +122,6 @@ static int64_t lag_value(const struct view_context *c, const struct node *n)
 	return lag_bytes_of(c->model, n); /* as the other screens have it */
 }
 
-/* A replica in a full resync lags most. */
 static int64_t delay_value(const struct view_context *c, const struct node *n)
 {
 	struct lag lag;
@@ -129,7 +129,9 @@ static int64_t delay_value(const struct view_context *c, const struct node *n)
 	if (node_role(c->model, n) != ROLE_REPLICA)
 		return VALUE_NONE;
 	lag_shown(c->model, n, c->now_ms, &lag);
-	return lag.syncing ? INT64_MAX : lag.bytes == 0 ? 0 : lag.delay_ms;
+	const struct lag_cells cells = lag_cells_of(c, n, &lag);
+
+	return lag_cells_rank(&cells);
 }
 
 static int64_t priority_value(const struct view_context *c, const struct node *n)
@@ -143,12 +145,14 @@ static int64_t latency_value(const struct view_context *c, const struct node *n)
 	(void)c;
 	return n->link.rtt_us < 0 ? FACT_UNKNOWN : units_calm(n->link.rtt_us / 1000);
 }
+
 static int64_t link_value(const struct view_context *c, const struct node *n)
 {
 	if (n->link.since_ms <= 0 || c->now_ms < n->link.since_ms)
 		return FACT_UNKNOWN;
 	return (c->now_ms - n->link.since_ms) / 1000;
 }
+
 static int64_t heard_value(const struct view_context *c, const struct node *n)
 {
 	int64_t quiet_ms = 3 * c->interval_ms > 3000 ? 3 * c->interval_ms : 3000;
@@ -166,46 +170,36 @@ static void put_text(char *out, const char *text)
 {
 	text_format(out, NODE_CELL_BYTES, "%s", text);
 }
-static void put_address(const struct node_row *row, int64_t value, char *out)
+
+static void put_group(const struct view_context *c, const struct node *n, char *out)
 {
-	(void)value;
-	put_text(out, row->address);
+	const struct group *g = model_group(c->model, n->group_id);
+
+	put_text(out, g ? g->name : "");
+	view_use_names(c, out, NODE_CELL_BYTES);
 }
-static void put_role(const struct node_row *row, int64_t value, char *out)
+
+static void put_version(const struct view_context *c, const struct node *n, char *out)
 {
-	(void)value;
-	put_text(out, row->role_text);
+	put_text(out, version_value(c, n) == FACT_UNKNOWN ? "?" : server_release(n));
 }
-static void put_state(const struct node_row *row, int64_t value, char *out)
+
+static void put_follows(const struct view_context *c, const struct node *n, char *out)
 {
-	(void)value;
-	put_text(out, row->state);
+	if (server_last_role(n) == ROLE_REPLICA)
+		endpoint_format(&n->info.master, out);
+	view_use_names(c, out, NODE_CELL_BYTES);
 }
-static void put_group(const struct node_row *row, int64_t value, char *out)
+
+static void put_run_id(const struct view_context *c, const struct node *n, char *out)
 {
-	(void)value;
-	put_text(out, row->group);
-}
-static void put_version(const struct node_row *row, int64_t value, char *out)
-{
-	(void)value;
-	put_text(out, row->version);
-}
-static void put_follows(const struct node_row *row, int64_t value, char *out)
-{
-	(void)value;
-	put_text(out, row->follows);
-}
-static void put_run_id(const struct node_row *row, int64_t value, char *out)
-{
-	(void)value;
-	put_text(out, row->run_id);
+	(void)c;
+	put_text(out, n->run_id);
 }
 
 /* One unit: what ticks each second is left to the node's own screen. */
-static void put_age(const struct node_row *row, int64_t seconds, char *out)
+static void put_age(int64_t seconds, char *out)
 {
-	(void)row;
 	if (seconds < 60)
 		put_text(out, "<1 m");
 	else if (seconds < 7200)
@@ -215,67 +209,55 @@ static void put_age(const struct node_row *row, int64_t seconds, char *out)
 	else
 		snprintf(out, NODE_CELL_BYTES, "%lld d", (long long)(seconds / 86400));
 }
-static void put_heard(const struct node_row *row, int64_t seconds, char *out)
+
+static void put_heard(int64_t seconds, char *out)
 {
 	if (seconds == 0)
 		put_text(out, "now");
 	else if (seconds < 60)
 		snprintf(out, NODE_CELL_BYTES, "%lld s", (long long)seconds);
 	else
-		put_age(row, seconds, out);
+		put_age(seconds, out);
 }
 
-static void put_count(const struct node_row *row, int64_t value, char *out)
+static void put_count(int64_t value, char *out)
 {
-	(void)row;
 	units_count(value, out);
 }
-static void put_bytes(const struct node_row *row, int64_t value, char *out)
+
+static void put_bytes(int64_t value, char *out)
 {
-	(void)row;
 	units_bytes(value, out);
 }
-static void put_delay(const struct node_row *row, int64_t value, char *out)
-{
-	char text[UNITS_BYTES];
 
-	(void)value;
-	text_format(out, UNITS_BYTES, "%s", lag_delay_text(&row->lag, text));
-}
-static void put_lag(const struct node_row *row, int64_t value, char *out)
-{
-	if (row->lag.in_records)
-		units_count(value, out);
-	else
-		units_bytes(value, out);
-}
-static void put_limit(const struct node_row *row, int64_t value, char *out)
+static void put_limit(int64_t value, char *out)
 {
 	if (value == 0)
 		put_text(out, "none");
 	else
-		put_bytes(row, value, out);
+		put_bytes(value, out);
 }
-static void put_number(const struct node_row *row, int64_t value, char *out)
+
+static void put_number(int64_t value, char *out)
 {
-	(void)row;
 	snprintf(out, NODE_CELL_BYTES, "%lld", (long long)value);
 }
-static void put_priority(const struct node_row *row, int64_t value, char *out)
+
+static void put_priority(int64_t value, char *out)
 {
 	if (value == 0)
 		put_text(out, "never");
 	else
-		put_number(row, value, out);
+		put_number(value, out);
 }
-static void put_percent(const struct node_row *row, int64_t value, char *out)
+
+static void put_percent(int64_t value, char *out)
 {
-	(void)row;
 	snprintf(out, NODE_CELL_BYTES, "%lld%%", (long long)value);
 }
-static void put_latency(const struct node_row *row, int64_t value, char *out)
+
+static void put_latency(int64_t value, char *out)
 {
-	(void)row;
 	if (value < 1)
 		put_text(out, "<1 ms");
 	else if (value < 10000)
@@ -295,7 +277,7 @@ const char *const node_column_names[COLUMN_COUNT + 1] = {
 /* Widths hold the title with the arrow of the sorted column: nothing moves when that changes. */
 const struct node_column_info node_columns[COLUMN_COUNT] = {
 #define TEXTUAL(least, most, prio, put)                                                            \
-	.min = least, .max = most, .priority = prio, .left = true, .format = put
+	.min = least, .max = most, .priority = prio, .left = true, .text = put
 #define ORDERED(least, most, prio, fall, get, put)                                                 \
 	TEXTUAL(least, most, prio, put), .falls = fall, .has_value = true, .value = get
 #define NUMERIC(width, prio, get, put)                                                             \
@@ -342,115 +324,31 @@ enum node_column node_column_find(const char *name, size_t len)
 	return COLUMN_COUNT;
 }
 
-/* --- rows ---------------------------------------------------------------------------------- */
-
-void node_row_begin(struct node_row *row, struct arena *texts, const struct view_context *c, const struct node *n)
+bool node_column_gets_outdated(enum node_column column)
 {
-	const struct group *g = n->group_id ? model_group(c->model, n->group_id) : NULL;
-
-	row->id = n->id;
-	row->texts = texts;
-	row->role_text = row->state = row->follows = "";
-	row->group_id = g ? g->id : 0;
-	row->judged = row->filled = row->is_fold = false;
-	row->address = arena_copy(row->texts, node_short_name(c->model, n));
-	row->group = view_copy_with_names(c, row->texts, g ? g->name : "");
+	return !node_columns[column].left && node_columns[column].format && column != COLUMN_SLOTS &&
+	       column != COLUMN_LINK && column != COLUMN_HEARD;
 }
 
-/* How it is, in the words of the topology: two screens must not say different things. */
-void node_row_judge(struct node_row *row, const struct view_context *c)
+const char *node_value_text(enum node_column column, int64_t value, char out[static NODE_CELL_BYTES])
 {
-	struct topo_row words_of;
-
-	if (row->judged)
-		return;
-	row->judged = true;
-	words_of = topology_node_row(c, row->texts, (uint32_t)row->id, row->group_id);
-	row->health = words_of.health;
-	row->role = words_of.role;
-	row->role_text = words_of.role_text;
-	row->stale = words_of.stale;
-	row->odd_role = words_of.odd_role;
-	row->has_fact = topology_state_style(&words_of) == STYLE_TEXT;
-	row->lag = words_of.lag;
-	row->state = view_copy_with_names(c, row->texts, words_of.state);
-	memcpy(row->version, words_of.version, sizeof(row->version));
-	row->values[COLUMN_STATE] = row->health;
-}
-
-void node_row_fill(struct node_row *row, const struct view_context *c)
-{
-	const struct node *n = model_node(c->model, (uint32_t)row->id);
-	char addr[ENDPOINT_TEXT_BYTES];
-
-	if (row->filled || !n)
-		return;
-	row->filled = true;
-	node_row_judge(row, c);
-	if (server_last_role(n) == ROLE_REPLICA)
-		row->follows = view_copy_with_names(c, row->texts, endpoint_format(&n->info.master, addr));
-	memcpy(row->run_id, n->run_id, sizeof(row->run_id));
-	for (int i = 0; i < COLUMN_COUNT; i++)
-		if (node_columns[i].has_value && i != COLUMN_STATE)
-			row->values[i] = node_column_value((enum node_column)i, c, n);
-}
-
-int64_t node_row_value(const struct node_row *row, enum node_column column,
-		       const struct view_context *c)
-{
-	const struct node *n;
-
-	if (row->filled || !c || (row->judged && column == COLUMN_STATE))
-		return row->values[column];
-	n = model_node(c->model, (uint32_t)row->id);
-	return n ? node_column_value(column, c, n) : FACT_UNKNOWN;
-}
-
-const char *node_row_text(const struct node_row *row, enum node_column column)
-{
-	switch (column) {
-	case COLUMN_GROUP:
-		return row->group;
-	case COLUMN_FOLLOWS:
-		return row->follows;
-	case COLUMN_RUN_ID:
-		return row->run_id;
-	default:
-		return row->address;
-	}
-}
-
-/* The last figures of a node that is down: a faint style alone is not visible on every terminal. */
-static bool is_outdated(const struct node_row *row, enum node_column column)
-{
-	return row->stale && row->health >= HEALTH_WARNING && !node_columns[column].left &&
-	       column != COLUMN_SLOTS && column != COLUMN_LINK && column != COLUMN_HEARD;
-}
-
-void node_cell_text(const struct node_row *row, enum node_column column, char *out)
-{
-	const struct node_column_info *info = &node_columns[column];
-	int64_t value = info->has_value ? row->values[column] : 0;
-
 	out[0] = '\0';
-	if (value == FACT_UNKNOWN && column != COLUMN_ROLE)
+	if (value == VALUE_NONE || !node_columns[column].format)
+		return out;
+	if (value == FACT_UNKNOWN)
 		put_text(out, "?");
-	else if (value != VALUE_NONE && is_outdated(row, column))
-		put_text(out, "-");
-	else if (value != VALUE_NONE)
-		info->format(row, value, out);
+	else
+		node_columns[column].format(value, out);
+	return out;
 }
 
-enum style_role node_cell_style(const struct node_row *row, enum node_column column)
+const char *node_cell_text(enum node_column column, const struct view_context *c, const struct node *n,
+			   char out[static NODE_CELL_BYTES])
 {
-	switch (column) {
-	case COLUMN_ROLE:
-		return row->odd_role ? STYLE_CRITICAL : role_style(row->role);
-	case COLUMN_STATE:
-		return row->has_fact ? STYLE_TEXT : health_style(row->health);
-	case COLUMN_ADDRESS:
-		return row->stale && row->health < HEALTH_WARNING ? STYLE_STALE : STYLE_STRONG;
-	default:
-		return row->stale ? STYLE_STALE : STYLE_TEXT;
-	}
+	out[0] = '\0';
+	if (node_columns[column].text)
+		node_columns[column].text(c, n, out);
+	else if (node_columns[column].format)
+		node_value_text(column, node_column_value(column, c, n), out);
+	return out;
 }
