@@ -66,8 +66,8 @@ struct table {
 	/* Optional. Returns the style for the plain text of a whole row; STYLE_TEXT leaves it
 	 * unchanged. */
 	enum style_role (*tint)(void *owner, size_t row);
-	int lines;     /* screen lines per table row; 0 means 1 */
-	bool untitled; /* no title line */
+	int lines;                         /* screen lines per table row; 0 means 1 */
+	bool untitled;                     /* no title line */
 	const struct table_column *sorted; /* the sort column, marked in the titles, or NULL */
 	bool descending;                   /* the sort order is descending */
 	/* Whether the title line is shown. table_layout sets this, and `x` and `width`. */

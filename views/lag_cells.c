@@ -7,15 +7,15 @@
 
 #define TREND_MIN_BYTES_S 100
 #define BACKLOG_WARNING   0.75 /* share of the backlog */
-#define RULER_COLUMNS     27   /* from which the scale has a label for each third */
+#define RULER_COLUMNS     27   /* from which the scale has its full labels */
 #define VISIBLE_S         0.1  /* a shorter delay leaves the bar empty */
 
 /* Each third of a bar ends at one of these delays. */
 #define TICKS 3
 static const struct {
 	double seconds;
-	const char *label;
-} ticks[TICKS] = {{1, " 1 s"}, {10, " 10 s"}, {60, " 1 min"}};
+	const char *label, *brief;
+} ticks[TICKS] = {{1, " 1 s", " 1s"}, {10, " 10 s", " 10s"}, {60, " 1 min", " 1m"}};
 
 struct lag_cells lag_cells_of(const struct view_context *c, const struct node *replica,
 			      const struct lag *lag)
@@ -192,9 +192,10 @@ void lag_draw_scale(const struct pane *cell)
 	for (int x = 2; x < cell->width; x++)
 		pane_glyph(cell, 0, x, STYLE_BORDER, GLYPH_TREE_DASH);
 	pane_text(cell, 0, 0, -1, STYLE_DIM, "0");
-	for (int i = cell->width < RULER_COLUMNS ? TICKS - 1 : 0; i < TICKS; i++) {
+	for (int i = 0; i < TICKS; i++) {
+		const char *label = cell->width < RULER_COLUMNS ? ticks[i].brief : ticks[i].label;
 		int end = ((i + 1) * cell->width + 1) / TICKS;
 
-		pane_text(cell, 0, end - text_width(ticks[i].label), -1, STYLE_DIM, ticks[i].label);
+		pane_text(cell, 0, end - text_width(label), -1, STYLE_DIM, label);
 	}
 }

@@ -4,7 +4,6 @@
 #include <stdio.h>
 
 #include "model/replication/lag_meter.h"
-#include "base/clock.h"
 
 #define PLOT_MAX    2000 /* values across the widest screen */
 #define SCALE_WIDTH 9
@@ -25,8 +24,6 @@ void time_axis_include(struct time_axis *axis, const struct view_context *c, con
 	while (spans[step] < axis->age)
 		step++;
 	axis->span = spans[step];
-	axis->start_wall_ms = model_wall_ms(
-	    c->model, (axis->now_ms / SERIES_STEP_MS + 1 - axis->age) * SERIES_STEP_MS);
 }
 
 char *series_value_text(enum series_unit unit, double value, char out[UNITS_BYTES])
@@ -103,30 +100,26 @@ static void read_plot(const struct series_graph *g, int room, size_t a_column, s
 		count = known = read_scrolling(g, fit, a_column, cells);
 	else if (known > 1) /* the newest cell is still changing */
 		known--;
+	size_t first = count - known; /* the present is at the right edge */
+
 	if (g->axis->age < SERIES_CELLS && g->is_stale && silent > 1 && silent < g->axis->age)
 		known = (size_t)(g->axis->age - silent); /* the graph ends with the last reply */
 	out->count = fit < count ? count : fit < PLOT_MAX ? fit : PLOT_MAX;
-	for (size_t i = 0; i < out->count; i++)
-		out->values[i] =
-		    i * count / out->count < known ? cells[i * count / out->count] : NAN;
+	for (size_t i = 0; i < out->count; i++) {
+		size_t cell = i * count / out->count;
+
+		out->values[i] = cell >= first && cell - first < known ? cells[cell - first] : NAN;
+	}
 }
 
-/* "14:02:10" to "+2m" while the axis grows, then "-10m" to "now". */
 static void draw_axis(const struct pane *p, int y, int x, int columns, const struct time_axis *axis)
 {
-	char start[CLOCK_ISO_BYTES] = "-10m", end[UNITS_BYTES] = "now";
 	int seconds = axis->span * SERIES_STEP_MS / 1000;
 
-	if (axis->age < SERIES_CELLS) {
-		clock_format_hms(axis->start_wall_ms, start);
-		snprintf(end, sizeof(end), seconds < 60 ? "+%ds" : "+%dm",
-			 seconds < 60 ? seconds : seconds / 60);
-	} else if (columns >= 30) {
-		pane_text(p, y, x + columns / 2 - 1, -1, STYLE_DIM, "-5m");
-	}
-	pane_text(p, y, x, columns, STYLE_DIM, start);
+	pane_textf(p, y, x, columns, STYLE_DIM, seconds < 60 ? "-%d s" : "-%d min",
+		   seconds < 60 ? seconds : seconds / 60);
 	if (columns >= 14)
-		pane_text_right(p, y, x, columns, STYLE_DIM, end);
+		pane_text_right(p, y, x, columns, STYLE_DIM, "now");
 }
 
 static void draw_scale(const struct pane *p, int y, int rows, enum series_unit unit, double end)

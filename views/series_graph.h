@@ -6,14 +6,10 @@
 #include "model/series.h"
 #include "views/view.h"
 
-/*
- * The time axis grows in steps. Until it is full, graphs fill it from the left and do not scroll,
- * so a frame changes only their newest columns.
- */
+/* The time axis ends with the present, as that of the Trends pane does. It grows in steps. */
 struct time_axis {
 	int64_t now_ms, hold_ms;
-	int age, span;         /* cells since the first value, and on the axis */
-	int64_t start_wall_ms; /* of the first value */
+	int age, span; /* cells since the first value, and on the axis */
 };
 
 struct series_graph {

@@ -62,10 +62,11 @@ struct action_context ui_action_context(struct ui *ui)
 					.is_attended = true };
 }
 
+/* The title of a configured deployment begins with its name already. */
 static void name_deployment(const struct model *m, struct action *a)
 {
 	const struct deployment *d = model_deployment(m, a->on.deployment_id);
-	if (d == NULL || model_deployment_count(m) < 2 || strcmp(d->name, a->subject) == 0)
+	if (d == NULL || d->named || model_deployment_count(m) < 2 || strcmp(d->name, a->subject) == 0)
 		return;
 	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s  in %s", a->words.label, a->subject, d->name);
 }

@@ -407,6 +407,9 @@ static bool run_note(struct ui *ui, const char *argument, struct buf *err)
 	return true;
 }
 
+/* The list shows an alias only to whoever begins to type it. */
+#define ALIAS_OF "the same as "
+
 static const struct line_command line_commands[] = {
 	{ "roll", "[to VERSION] [since TIME] [hosts] [new|off]", "rolling restart or upgrade of all nodes",
 	  KEYS_ALWAYS, ui_roll_open, ui_roll_complete },
@@ -440,14 +443,14 @@ static const struct line_command line_commands[] = {
 	{ "interval", "SECONDS", "set the poll interval", KEYS_LIVE, run_interval, NULL },
 	{ "theme", "NAME", "change the colour theme", KEYS_ALWAYS, ui_theme_set, complete_theme },
 	{ "write", "FILE", "write an incident report", KEYS_ALWAYS, run_write, NULL },
-	{ "report", "[FILE]", "the same as :write", KEYS_ALWAYS, run_write, NULL },
-	{ "switchover", "[REPLICA]", "the same as :failover", KEYS_LIVE, run_failover, complete_node },
+	{ "report", "[FILE]", ALIAS_OF ":write", KEYS_ALWAYS, run_write, NULL },
+	{ "switchover", "[REPLICA]", ALIAS_OF ":failover", KEYS_LIVE, run_failover, complete_node },
 	{ "picture", "FILE", "save a screenshot (SVG)", KEYS_ALWAYS, run_picture, NULL },
 	{ "replicate", "[ADDRESS]", "add a replica, optionally never-promoted",
 	  KEYS_ALWAYS, ui_replicate, ui_replicate_complete },
 	{ "meet", "[ADDRESS]", "add a node to the cluster, or rejoin one", KEYS_ALWAYS, ui_meet, NULL },
-	{ "add-replica", "[ADDRESS]", "the same as :replicate ADDRESS", KEYS_LIVE, ui_add_replica, ui_replicate_complete },
-	{ "add-node", "[ADDRESS]", "the same as :meet ADDRESS", KEYS_LIVE, ui_add_node, NULL },
+	{ "add-replica", "[ADDRESS]", ALIAS_OF ":replicate ADDRESS", KEYS_LIVE, ui_add_replica, ui_replicate_complete },
+	{ "add-node", "[ADDRESS]", ALIAS_OF ":meet ADDRESS", KEYS_LIVE, ui_add_node, NULL },
 	{ "accept-replicas", "[MASTER]", "expect fewer replicas, after you retire one", KEYS_LIVE, ui_accept_replicas, NULL },
 };
 #define LINE_COMMANDS (sizeof(line_commands) / sizeof(line_commands[0]))
@@ -712,6 +715,11 @@ static struct line_detail detail_of(const struct ui *ui, const char *name)
 	return d;
 }
 
+static bool is_alias(const struct line_detail *d)
+{
+	return strncmp(d->help, ALIAS_OF, strlen(ALIAS_OF)) == 0;
+}
+
 static void list_commands(const struct ui *ui, const char *typed, struct line_candidates *out)
 {
 	const char *names[NAMES_MAX];
@@ -719,7 +727,8 @@ static void list_commands(const struct ui *ui, const char *typed, struct line_ca
 	size_t count = all_names(ui, names);
 	for (size_t i = 0; i < count; i++) {
 		details[i] = detail_of(ui, names[i]);
-		line_candidates_add_command(out, names[i], &details[i], typed);
+		if (typed[0] != '\0' || !is_alias(&details[i]))
+			line_candidates_add_command(out, names[i], &details[i], typed);
 	}
 	for (size_t i = 0; strlen(typed) >= SYNONYM_LEAST && i < SYNONYMS; i++) {
 		struct line_detail detail = detail_of(ui, synonyms[i].name);
@@ -727,7 +736,8 @@ static void list_commands(const struct ui *ui, const char *typed, struct line_ca
 			line_candidates_search(out, synonyms[i].name, &detail, "");
 	}
 	for (size_t i = 0; i < count; i++)
-		line_candidates_search(out, names[i], &details[i], typed);
+		if (!is_alias(&details[i]))
+			line_candidates_search(out, names[i], &details[i], typed);
 	ui_set_search(typed, out);
 	ui_words_search(typed, out);
 }

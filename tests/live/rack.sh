@@ -72,7 +72,7 @@ fail_rack() {
 	check "$size: the nodes begin with the rack" wait_screen " 127\.0\.2\.\* .*$RACK_ROW"
 	wait_equal 60 "$size: which is the first row" 1 eval "screen_text | grep '^│' | sed -n 2p | grep -c '$RACK_ROW'"
 	screen_keys Enter
-	check "$size: Enter shows its nodes" wait_screen '^│.   127\.0\.2\.1(:[0-9]+)? '
+	check "$size: Enter shows its nodes" wait_screen '^│├─. 127\.0\.2\.1(:[0-9]+)? '
 	screen_keys Enter
 	wait_equal 60 "$size: each node is in the log" 200 named_with +link-lost
 	screen_keys '!'

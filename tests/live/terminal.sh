@@ -197,15 +197,15 @@ OUT=$WORK/xterm-256color.out
 starts "mouse" mouse TERM=xterm-256color -- --mouse
 check "mouse: reports are asked for" sent "$REPORTS"
 # The dashboard has no such pane at this size.
-shows_nodes() {
-	press '\f' 'Nodes  1 node  shows columns'
+shows_lag() {
+	press '\f' 'Replication lag'
 }
-check "mouse: no list of nodes before" not_sent 'Nodes  1 node'
-press '\e[<0;44;4M'
-check "mouse: a click on a tab shows it" shows_nodes
+check "mouse: no Lag screen before" not_sent 'Replication lag'
+press '\e[<0;26;4M'
+check "mouse: a click on a tab shows it" shows_lag
 check "Ctrl-Z: the terminal is left and taken again" eval \
 	'echo "keys "$'"'\x1a'"' >&7; wait_for 30 "the title once more" eval "[ \$(count_sent \"\$PUSH\") -eq 2 ]"'
-check "and keys are heard again" retry_for 90 "a key after Ctrl-Z" shows_nodes # one may be lost meanwhile
+check "and keys are heard again" retry_for 90 "a key after Ctrl-Z" shows_lag # one may be lost meanwhile
 check "mouse: quits" quits 0
 check "mouse: everything is put back" put_back
 check "mouse: as many ends as beginnings" as_often "$PUSH" "$POP"

@@ -359,5 +359,5 @@ LDADD = libunit.a $(redoubt_LDADD) $(CMOCKA_LIBS) -lm -ldl
 # Counts calls between the model's files.
 tests_unit_model_test_large_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=endpoint_format -Wl,--wrap=deployment_get \
 	-Wl,--wrap=model_next_member -Wl,--wrap=member_at -Wl,--wrap=endpoint_equal \
-	-Wl,--wrap=node_row_fill -Wl,--wrap=slots_owner_fill
+	-Wl,--wrap=topology_fill_row -Wl,--wrap=slots_owner_fill
 endif

@@ -98,6 +98,7 @@ static bool domain_matches(struct view *v, const struct view_context *c,
 
 /* Adds a row per zone and host, unless there is only one. is_zone is part of the row id, because a
  * zone and a host can have the same node_id. */
+/* Only a filter finds the hosts and zones whose loss would do no harm. */
 static void add_domains(struct doctor *d, const struct view_context *c,
 			const struct deployment *deployment)
 {
@@ -110,7 +111,8 @@ static void add_domains(struct doctor *d, const struct view_context *c,
 	d->shown_domain_count = 0;
 	for (size_t i = 0; d->domain_count > 1 && i < d->domain_count; i++) {
 		view_use_names(c, d->domains[i].name, sizeof(d->domains[i].name));
-		if (!domain_matches(&d->view, c, &d->domains[i]))
+		if (d->view.filter[0] ? !domain_matches(&d->view, c, &d->domains[i])
+				      : d->domains[i].loss == HEALTH_OK)
 			continue;
 		d->shown_domains[d->shown_domain_count++] = i;
 		list_add(&d->view.list, 2 * d->domains[i].node_id + d->domains[i].is_zone);

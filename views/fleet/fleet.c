@@ -257,9 +257,15 @@ static void add_row(struct topology *t, const struct view_context *c, const stru
 static void add_sorted_rows(struct fleet *f, const struct view_context *c)
 {
 	struct order_entry *entries = mem_alloc((f->candidate_count + 1) * sizeof(*entries));
+	size_t place = 0;
 
-	for (size_t i = 0; i < f->candidate_count; i++)
-		entries[i] = (struct order_entry){f->candidates[i].value, f->candidates[i].name, &f->candidates[i], NULL};
+	/* Equally healthy masters keep the order of their deployments, of which the header shows the first. */
+	for (size_t i = 0; i < f->candidate_count; i++) {
+		const struct candidate *row = &f->candidates[i];
+
+		place += i > 0 && row->deployment != row[-1].deployment && !f->table.view.is_sorted;
+		entries[i] = (struct order_entry){.value = row->value, .name = row->name, .item = row, .place = place};
+	}
 	table_order_sort(&f->table, entries, f->candidate_count);
 	list_begin(&f->table.view.list);
 	for (size_t i = 0; i < f->candidate_count; i++)
@@ -294,7 +300,7 @@ static int log_height(const struct fleet *f, int height)
 {
 	int rows = (int)min_i64((int64_t)f->steady_rows, height);
 
-	return height < LOG_FROM ? 0 : max_int(height - 3 - rows - max_int(rows / 2, 4), max_int(LOG_LEAST, height / 5));
+	return height < LOG_FROM ? 0 : max_int(height - 3 - rows - max_int(rows / 4, 3), max_int(LOG_LEAST, height / 5));
 }
 
 /* Among many masters, the fullest may be out of sight. */

@@ -137,6 +137,8 @@ static enum health hint_text(const struct view_context *c, enum health own, int 
 	elsewhere_count(c, counts, master);
 	while (worst > HEALTH_OK && counts[worst] == 0)
 		worst--;
+	if (worst == HEALTH_OK && own == HEALTH_OK && c->is_fleet && !c->discovering && columns >= HINT_SHORT)
+		text_format(out, size, " %zu other deployment%s OK ", counts[HEALTH_OK], counts[HEALTH_OK] == 1 ? "" : "s");
 	if (worst == HEALTH_OK || ((worst <= own || c->discovering) && worst != HEALTH_CRITICAL))
 		return HEALTH_OK;
 	if (keys->keys[CMD_SCREEN_0][0] != KEYC_NONE && !c->is_fleet) {

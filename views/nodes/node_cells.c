@@ -79,7 +79,8 @@ static int64_t hit_rate_value(const struct view_context *c, const struct node *n
 {
 	(void)c;
 	return said(n, DATA(n),
-		    n->hit_rate < 0 ? FACT_UNKNOWN : (int64_t)(units_percent(n->hit_rate, 1) + 0.5));
+		    n->hit_rate < 0 ? FACT_UNKNOWN
+				    : (int64_t)(units_percent(n->hit_rate, 1) + 0.5));
 }
 
 /* INFO counts in KiB. */
@@ -160,8 +161,8 @@ static int64_t heard_value(const struct view_context *c, const struct node *n)
 	if (n->link.last_reply_ms == 0)
 		return FACT_UNKNOWN;
 	return c->now_ms - n->link.last_reply_ms < quiet_ms
-		       ? 0
-		       : (c->now_ms - n->link.last_reply_ms) / 1000;
+		   ? 0
+		   : (c->now_ms - n->link.last_reply_ms) / 1000;
 }
 
 /* --- texts --------------------------------------------------------------------------------- */
@@ -285,7 +286,7 @@ const struct node_column_info node_columns[COLUMN_COUNT] = {
 	.value = get, .format = put
 #define INFO(width, prio, member, how, put)                                                        \
 	NUMERIC(width, prio, NULL, put), .info_at = offsetof(struct info_facts, member),           \
-	.info_how = how
+					 .info_how = how
 #define X(id, name, title, shape, help) [id] = {shape},
     NODE_COLUMNS(X)
 #undef X
@@ -326,11 +327,12 @@ enum node_column node_column_find(const char *name, size_t len)
 
 bool node_column_gets_outdated(enum node_column column)
 {
-	return !node_columns[column].left && node_columns[column].format && column != COLUMN_SLOTS &&
-	       column != COLUMN_LINK && column != COLUMN_HEARD;
+	return !node_columns[column].left && node_columns[column].format &&
+	       column != COLUMN_SLOTS && column != COLUMN_LINK && column != COLUMN_HEARD;
 }
 
-const char *node_value_text(enum node_column column, int64_t value, char out[static NODE_CELL_BYTES])
+const char *node_value_text(enum node_column column, int64_t value,
+			    char out[static NODE_CELL_BYTES])
 {
 	out[0] = '\0';
 	if (value == VALUE_NONE || !node_columns[column].format)
@@ -342,8 +344,8 @@ const char *node_value_text(enum node_column column, int64_t value, char out[sta
 	return out;
 }
 
-const char *node_cell_text(enum node_column column, const struct view_context *c, const struct node *n,
-			   char out[static NODE_CELL_BYTES])
+const char *node_cell_text(enum node_column column, const struct view_context *c,
+			   const struct node *n, char out[static NODE_CELL_BYTES])
 {
 	out[0] = '\0';
 	if (node_columns[column].text)

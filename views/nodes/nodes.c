@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/failover/latest_failover.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "views/nodes/node_cells.h"

@@ -46,7 +46,7 @@ static void assign_group(struct fold_member *p, enum nodes_by by, const struct v
 	struct problem lead = node_lead(c->model, n, c->now_ms);
 
 	p->node_id = n->id;
-	p->health = lead.health;
+	p->health = node_row_health(c->model, n, lead.health);
 	p->is_down = node_is_unresponsive(n) && lead.health >= HEALTH_WARNING;
 	p->since_ms = lead.since_ms;
 	if (zone)
@@ -56,7 +56,7 @@ static void assign_group(struct fold_member *p, enum nodes_by by, const struct v
 	else if (by == NODES_BY_HOST)
 		text_format(p->name, sizeof(p->name), "%s", node_short_host(c->model, n));
 	else
-		text_format(p->name, sizeof(p->name), "%s", health_name(lead.health));
+		text_format(p->name, sizeof(p->name), "%s", health_name(p->health));
 }
 
 static int by_name(const void *left, const void *right)
@@ -181,9 +181,9 @@ void node_fold_add_row(struct topology *t, const struct view_context *c,
 	row->silent = row->clients < 0 && row->memory_bytes < 0;
 	row->cells = arena_alloc(row->texts, (t->more.count + 1) * sizeof(*row->cells));
 	for (size_t i = 0; i < t->more.count; i++)
-		row->cells[i] = arena_copy(
-		    row->texts,
-		    node_value_text(t->more.ids[i], sum_of(fold, c, t->more.ids[i]), text));
+		row->cells[i] =
+		    arena_copy(row->texts, node_value_text(t->more.ids[i],
+							   sum_of(fold, c, t->more.ids[i]), text));
 	widen_to(&t->name_width, row->name, 2);
 }
 

@@ -71,6 +71,7 @@ struct order_entry {
 	const char *name;
 	const void *item;
 	const char *text; /* NULL: the column has none */
+	size_t place;     /* orders equal values, before their names do */
 };
 
 bool table_order_descends(const struct topology *t);

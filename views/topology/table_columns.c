@@ -34,8 +34,10 @@ static const struct table_column all_columns[TABLE_PARTS] = {
     [PART_METER] = {.title = "", .min_width = 5, .max_width = 10, .rank = 10, .right = true},
     [PART_CLIENTS] =
 	{.title = "clients", .min_width = 7, .rank = 9, .right = true, .sort = COLUMN_CLIENTS + 1},
-    [PART_VERSION] = {.title = "version", .min_width = 8, .rank = 11, .right = true, .sort = COLUMN_VERSION + 1},
-    [PART_UPTIME] = {.title = "uptime", .min_width = 7, .rank = 12, .right = true, .sort = COLUMN_UPTIME + 1},
+    [PART_VERSION] =
+	{.title = "version", .min_width = 8, .rank = 11, .right = true, .sort = COLUMN_VERSION + 1},
+    [PART_UPTIME] =
+	{.title = "uptime", .min_width = 7, .rank = 12, .right = true, .sort = COLUMN_UPTIME + 1},
     [PART_LAST_WORDS] = {.title = "", .max_width = TABLE_REST, .rank = 5},
 };
 
@@ -97,7 +99,8 @@ static void size_for_fleet(struct server_table *s)
 /* Returns the part that draws a column of lag, or else PART_NAME. */
 static enum table_part lag_part_of(enum node_column column)
 {
-	static const enum table_part parts[COLUMN_COUNT] = {[COLUMN_LAG] = PART_BYTES, [COLUMN_DELAY] = PART_DELAY, [COLUMN_DELAY_BAR] = PART_BAR};
+	static const enum table_part parts[COLUMN_COUNT] = {
+	    [COLUMN_LAG] = PART_BYTES, [COLUMN_DELAY] = PART_DELAY, [COLUMN_DELAY_BAR] = PART_BAR};
 
 	return parts[column];
 }
@@ -124,7 +127,8 @@ static void add_more_columns(struct server_table *s, const struct more_columns *
 		    .title = node_column_title(more->ids[i]),
 		    .min_width = info->min - 1,
 		    .max_width = info->max - 1,
-		    .rank = more->are_alone ? (int)i : all_columns[PART_UPTIME].rank + info->priority,
+		    .rank =
+			more->are_alone ? (int)i : all_columns[PART_UPTIME].rank + info->priority,
 		    .right = !info->left,
 		    .sort = (int)more->ids[i] + 1,
 		    .paint_title = more->ids[i] == COLUMN_DELAY_BAR ? lag_draw_scale : NULL};
@@ -157,13 +161,21 @@ void server_table_lay_out(struct server_table *s, const struct topology *t,
 /* A silent node's numbers are outdated, except its lag, which its master still reports. */
 static bool has_figure(const struct topo_row *row, enum table_part part)
 {
+	if (part < PART_BAR && row->lag.basis == LAG_BEST && !row->lag.syncing)
+		return false; /* the bar says that it has the most data */
 	if (part <= PART_BAR)
 		return row->lag.bytes != FACT_UNKNOWN || row->lag.syncing ||
 		       (part == PART_DELAY && row->lag.in_records);
 	if (row->silent || part >= PART_VERSION)
 		return !row->silent && (row->kind != ROW_NODE || row->node_id != 0);
 	/* Only the list of servers has the load of a Sentinel. */
-	return row->role != ROLE_SENTINEL || (row->cells && (part == PART_OPS || part == PART_CLIENTS));
+	return row->role != ROLE_SENTINEL ||
+	       (row->cells && (part == PART_OPS || part == PART_CLIENTS));
+}
+
+static bool has_no_figures(const struct topo_row *row)
+{
+	return row->silent && row->state[0] && !has_figure(row, PART_DELAY);
 }
 
 struct pane server_table_words(const struct server_table *s, const struct topo_row *row,
@@ -173,6 +185,10 @@ struct pane server_table_words(const struct server_table *s, const struct topo_r
 	enum table_part own = s->topology->is_fleet ? PART_LAST_WORDS : PART_WORDS;
 	int x = max_int(s->state_x, s->role_x + text_width(row->role_text) + 1), end = s->width - 1;
 
+	if (row->is_folded && has_no_figures(row)) {
+		x = table->x[PART_FAILOVER] + table->width[PART_FAILOVER] + 1;
+		return pane_sub(p, 0, x, 1, end - x);
+	}
 	if (row->is_folded)
 		return pane_sub(p, 0, table->x[own], 1, table->width[own]);
 	for (size_t i = table->count; i-- > TABLE_PARTS;)
@@ -245,7 +261,8 @@ static void draw_figure(const struct server_table *s, const struct view_context 
 	}
 }
 
-static void draw_more_columns(const struct server_table *s, const struct view_context *c, const struct topo_row *row, const struct pane *p)
+static void draw_more_columns(const struct server_table *s, const struct view_context *c,
+			      const struct topo_row *row, const struct pane *p)
 {
 	enum style_role style = row->stale ? STYLE_STALE : STYLE_TEXT;
 
@@ -273,7 +290,8 @@ void server_table_draw_figures(const struct server_table *s, const struct view_c
 
 		if (cell.width > 0 && has_figure(row, part))
 			draw_figure(s, c, row, part, &cell);
-		else if (row->is_folded && s->columns[part].sort != 0 && part < PART_VERSION)
+		else if (row->is_folded && !has_no_figures(row) && s->columns[part].sort != 0 &&
+			 part < PART_VERSION)
 			pane_text_right(&cell, 0, 0, cell.width, STYLE_DIM, "-");
 	}
 	draw_more_columns(s, c, row, p);

@@ -8,7 +8,8 @@
 #define SHARES_FROM 1e15 /* a share of maxmemory sorts above any size */
 
 /* In the order of the key that sorts. */
-static const enum node_column orders[] = {COLUMN_STATE, COLUMN_DELAY, COLUMN_OPS, COLUMN_MEMORY, COLUMN_CLIENTS, COLUMN_ADDRESS};
+static const enum node_column orders[] = {COLUMN_STATE,  COLUMN_DELAY,   COLUMN_OPS,
+					  COLUMN_MEMORY, COLUMN_CLIENTS, COLUMN_ADDRESS};
 
 static enum node_column order_of(const struct topology *t)
 {
@@ -33,10 +34,12 @@ static double value_of(const struct topology *t, const struct view_context *c, c
 	return (double)node_column_value(order, c, n);
 }
 
-struct order_entry table_order_of_node(struct topology *t, const struct view_context *c, const struct node *n)
+struct order_entry table_order_of_node(struct topology *t, const struct view_context *c,
+				       const struct node *n)
 {
 	const struct node_column_info *column = &node_columns[order_of(t)];
-	struct order_entry entry = {.value = value_of(t, c, n), .name = node_short_name(c->model, n), .item = n};
+	struct order_entry entry = {
+	    .value = value_of(t, c, n), .name = node_short_name(c->model, n), .item = n};
 	char text[NODE_CELL_BYTES];
 
 	if (column->text && !column->has_value) {
@@ -47,7 +50,8 @@ struct order_entry table_order_of_node(struct topology *t, const struct view_con
 }
 
 /* A master's row has its own figures, and the lag of its slowest replica. */
-struct order_entry table_order_of_group(const struct topology *t, const struct view_context *c, const struct group *g)
+struct order_entry table_order_of_group(const struct topology *t, const struct view_context *c,
+					const struct group *g)
 {
 	struct order_entry entry = {.name = g->name, .item = g};
 	struct lag_cells worst = LAG_CELLS_NONE;
@@ -67,12 +71,15 @@ static int compare(const void *left, const void *right, void *topology)
 	const struct order_entry *a = left, *b = right;
 	const struct topology *t = topology;
 	int sign = table_order_descends(t) ? -1 : 1;
-	int order = a->text ? strverscmp(a->text, b->text) : (a->value > b->value) - (a->value < b->value);
+	int order =
+	    a->text ? strverscmp(a->text, b->text) : (a->value > b->value) - (a->value < b->value);
 
 	if ((a->value < 0) != (b->value < 0))
 		return a->value < 0 ? 1 : -1;
 	if (a->value >= 0 && order != 0)
 		return order * sign;
+	if (a->place != b->place)
+		return a->place < b->place ? -1 : 1;
 	order = strverscmp(a->name, b->name) * (order_of(t) == COLUMN_ADDRESS ? sign : 1);
 	return order != 0 ? order : (a->item > b->item) - (a->item < b->item);
 }
@@ -95,10 +102,13 @@ static void set_order(struct view *v, enum node_column order, bool is_reversed)
 bool table_order_choose(struct view *v, const char *name)
 {
 	const struct topology *t = topology_of(v);
-	enum node_column order = strcmp(name, "name") == 0 ? COLUMN_ADDRESS : node_column_find(name, strlen(name));
+	enum node_column order =
+	    strcmp(name, "name") == 0 ? COLUMN_ADDRESS : node_column_find(name, strlen(name));
 
 	if (order != COLUMN_COUNT)
-		set_order(v, order, order == t->order && (v->is_sorted || order == COLUMN_STATE) && !t->is_reversed);
+		set_order(v, order,
+			  order == t->order && (v->is_sorted || order == COLUMN_STATE) &&
+			      !t->is_reversed);
 	return order != COLUMN_COUNT;
 }
 

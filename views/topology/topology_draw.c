@@ -108,8 +108,9 @@ static void draw_master(const struct server_table *s, const struct view_context 
 		pane_text_right(&replicas, 0, 0, replicas.width, row->replicas_up < row->replicas ? STYLE_WARNING : STYLE_TEXT, count);
 	pane_text(&failover, 0, 0, -1, row->failover_style, row->failover);
 	draw_words_and_figures(s, c, row, p);
+	/* A dead host warns in most rows, so their colour must not drown the cell that differs. */
 	if (row->health >= HEALTH_WARNING)
-		pane_tint(p, 0, health_tint(row->health));
+		pane_tint(row->health == HEALTH_CRITICAL ? p : &name, 0, health_tint(row->health));
 }
 
 /* --- headings ------------------------------------------------------------------------------ */

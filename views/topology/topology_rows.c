@@ -178,7 +178,7 @@ static void fill_note(struct topology *t, struct topo_row *row, const struct vie
 		char words[LOST_WRITES_TEXT_BYTES];
 
 		if (k) {
-			lost_writes_text(&k->facts, k->old_master, words);
+			lost_writes_screen_text(&k->facts, k->old_master, words);
 			say(row, HEALTH_WARNING, "%s", words);
 		}
 	} else if (row->id >= ID_CLIENT) {

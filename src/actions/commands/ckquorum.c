@@ -199,17 +199,16 @@ static void add_proof(struct sheet *s, const struct model *m, const struct group
 		return;
 	group_failover_outlook(m, g, now_ms, &failover);
 	size_t count = readiness_list(r, lines);
-	bool needs_heading =
-	    s->line_count < 2; /* else the verdict has said that there is no failover */
+	bool has_quorum = s->line_count > 0 && s->lines[0].health != HEALTH_CRITICAL;
 
-	if (s->line_count > 0 && s->lines[0].health != HEALTH_CRITICAL)
-		add_other_masters(s, m, g, now_ms);
-	if (needs_heading)
+	if (s->line_count < 2) /* else the verdict has said that there is no failover */
 		sheet_line_add(s, readiness_health(r), "", "%s: %s.", g->name,
 			       readiness_heading(r));
 	for (size_t i = 0; i < count; i++)
 		sheet_line_add(s, ready_health(lines[i].state),
 			       lines[i].name[0] ? lines[i].name : " ", "%s", lines[i].text);
+	if (has_quorum)
+		add_other_masters(s, m, g, now_ms);
 }
 
 /* A Sentinel flags a new peer as disconnected while it connects. Only s_down has a time. */

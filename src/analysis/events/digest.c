@@ -155,12 +155,30 @@ static bool repeats_restart(const struct event_log *log, const struct event *e, 
 	return false;
 }
 
+/* The Sentinels report a dead peer once for each master. */
+static bool repeats_for_other_master(const struct choice *c, const struct event *e)
+{
+	const struct node *n = e->kind == EVENT_SDOWN || e->kind == EVENT_SDOWN_OVER
+				   ? model_node(c->m, e->node_id)
+				   : NULL;
+
+	for (size_t i = 0; n && n->is_sentinel && i < c->count; i++) {
+		const struct event *newer = c->entries[i].event;
+
+		if (newer->node_id == e->node_id && newer->kind == e->kind &&
+		    newer->group_id != e->group_id)
+			return newer->mono_ms - e->mono_ms <= MOMENT_MS;
+	}
+	return false;
+}
+
 static bool matters(const struct choice *c, const struct event *e, size_t at)
 {
 	if (c->deployment_id != 0 && e->deployment_id != 0 && e->deployment_id != c->deployment_id)
 		return false;
 	return e->what != WHAT_SAME_LOSS && event_is_notable(e) && !access_explains(c->m, e) &&
-	       !is_bookkeeping(e) && !repeats_restart(model_events(c->m), e, at);
+	       !is_bookkeeping(e) && !repeats_restart(model_events(c->m), e, at) &&
+	       !repeats_for_other_master(c, e);
 }
 
 /* --- the steps of a failover ------------------------------------------------------------------ */

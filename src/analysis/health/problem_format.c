@@ -185,7 +185,11 @@ static enum placeholder_result context_placeholder(const struct format_ctx *s,
 	if (strncmp(word, "can ", 4) == 0)
 		return advice_is_accepted(s->m, word + 4, p, s->now_ms) ? PLACEHOLDER_WRITTEN
 									: PLACEHOLDER_MISSING;
-	if (is(word, "said"))
+	if (is(word, "all") && p->count == 2 && s->names)
+		text_format(out, size, "both");
+	else if (is(word, "all"))
+		text_format(out, size, "all %lld", (long long)p->count);
+	else if (is(word, "said"))
 		text_format(out, size, "%s", s->said ? s->said : "");
 	else if (is(word, "cli"))
 		text_format(out, size, "%s", cli_name());

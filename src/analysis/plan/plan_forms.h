@@ -283,8 +283,9 @@ FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP, WHEN_MEMBER,
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_START_SENTINEL, PLAN_START, WHEN_DOWN,
      .text = "start {Sentinel|Sentinels} {said}[{in full}, unless {it was|they were} {retired}]",
-     .reason = SEE_LOG "an automatic failover needs most Sentinels"
-		       "[{on screen}; if removed on purpose, answer gone (Enter, Tab)]",
+     .reason = SEE_LOG
+     "an automatic failover needs most Sentinels"
+     "[{on screen}; if removed on purpose, press Enter, then Tab, to mark {it|them} as gone]",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_MANAGER_CHANGES, PLAN_FIX, WHEN_REPORTED,
      .text = "do not change {said} while {manager} may act", MANAGER_REASON)
@@ -296,9 +297,9 @@ FORM(STEP_START_AS_REPLICA, PLAN_START, WHEN_DOWN,
      .reason = SEE_LOG "{its|their} configuration may name no master, or a former one",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_START, PLAN_START, WHEN_DOWN, .text = "start {said}[, but {before resync}]",
-     .reason = SEE_LOG
-     "{it rejoins as a replica|they rejoin as replicas}; if removed on purpose, "
-     "[{on screen}answer gone (Enter, Tab)|run redoubt --accept-replicas {group}|answer gone]",
+     .reason = SEE_LOG "{it rejoins as a replica|they rejoin as replicas}; if removed on purpose, "
+		       "[{on screen}press Enter, then Tab, to mark {it|them} as gone|run redoubt "
+		       "--accept-replicas {group}|answer gone]",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_RECONNECT, PLAN_RECONNECT, WHEN_SILENT, .text = "power on or reconnect {said}",
      .reason = "the {server does|servers do} not respond", .question = CAN_RETURN,

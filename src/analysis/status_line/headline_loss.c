@@ -97,13 +97,20 @@ static void add_promotion_time(const struct headline_ctx *t, char out[static SEN
 	text_append(out, SENTENCE_BYTES, " since %.*s", (int)(strlen(at) - strlen(":ss")), at);
 }
 
+static void word_writes(const struct headline_ctx *t, const char *old_master,
+			char out[static LOST_WRITES_TEXT_BYTES])
+{
+	(t->is_for_screen ? lost_writes_screen_text : lost_writes_text)(&t->kept->facts, old_master,
+									out);
+}
+
 /* Words writes that the last failover does not explain, such as those of a second master. */
 static void word_stray_writes(const struct headline_ctx *t, const char *master, const char *stray,
 			      struct wording *out)
 {
 	char writes[LOST_WRITES_TEXT_BYTES];
 
-	lost_writes_text(&t->kept->facts, stray, writes);
+	word_writes(t, stray, writes);
 	PUT(out->text, "%s is master; %s", master, writes);
 	if (lost_writes_some_gone(&t->kept->facts)) {
 		PUT(out->brief, "%s", writes);
@@ -134,7 +141,7 @@ void headline_word_kept(const struct headline_ctx *t, struct wording *out)
 		word_stray_writes(t, master, old, out);
 		return;
 	}
-	lost_writes_text(facts, "the old one", writes);
+	word_writes(t, "the old one", writes);
 	PUT(out->text, "%s is master", master);
 	add_promotion_time(t, out->text);
 	ADD(out->text, "; %s", writes);

@@ -34,7 +34,7 @@ HEALTHY(MASTER_EMPTY, .text = "master {master} is empty, and was started {time} 
 	.brief = "master {master} is empty")
 HEALTHY(MASTER_GUARDED, .text = "{master} is master", .note = "if it fails, " NEXT " is promoted",
 	.notes_candidate = true)
-HEALTHY(MASTERS_WELL, .text = "all {count} {master is|masters are} up")
+HEALTHY(MASTERS_WELL, .text = "{all} {master is|masters are} up")
 HEALTHY(MASTER_REPORTED, .text = "{master} is master, and its peers report no fault",
 	.brief = "master {master} is reported up")
 HEALTHY(MASTERS_REPORTED, .text = "all masters are up, their peers report",
@@ -79,7 +79,7 @@ HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)
 	LINE(id, .state = (word), .min_health = HEALTH_CRITICAL, .is_outage = true, __VA_ARGS__)
 #define NO_MASTER(id, ...) OUTAGE(id, "NO MASTER", __VA_ARGS__)
 #define IS_DOWN            "{master} is [{silence}|{hung}|down]"
-#define ARE_DOWN           "[{count} of {of}|all {count}] masters are down[, on host {said}]"
+#define ARE_DOWN           "[{count} of {of}|{all}] masters are down[, on host {said}]"
 #define MASTERS(id, ...)   NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN, __VA_ARGS__)
 #define SOON               "[ {when}| shortly]"
 #define SENTINELS_REPLACE  .note = "the Sentinels replace it" SOON, .note_brief = "failover" SOON
@@ -108,7 +108,7 @@ MASTERS(REPLICAS_ACT, .note = "their replicas replace them" SOON, .note_brief = 
 MASTERS(ALL_MAY_FAIL_OVER, .note_brief = "a failover may come" SOON)
 #define BLOCKED(id, why, briefly)                                                                  \
 	NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN why,                               \
-		  .shortest = "[{count} of {of}|all {count}] masters are down" briefly)
+		  .shortest = "[{count} of {of}|{all}] masters are down" briefly)
 BLOCKED(REPLICAS_WAIT, ", and no replica is promoted automatically", "; no failover")
 BLOCKED(REPLICAS_NONE, ", and no replica can be promoted", "; no failover")
 BLOCKED(REPLICAS_SOME, ", {needed} without a promotable replica", "; no failover for {needed}")
@@ -121,7 +121,7 @@ BLOCKED(REPLICAS_SOME, ", {needed} without a promotable replica", "; no failover
 #define FROM "master {node} does not answer" AGE
 
 NO_ANSWER(ALL_LOST, .counts_masters = true,
-	  .text = "[{count} of {of}|all {count}] masters do not answer" AGE "[, on host {said}]")
+	  .text = "[{count} of {of}|{all}] masters do not answer" AGE "[, on host {said}]")
 NO_ANSWER(LOST, .brief = FROM, .more = ": {reason}")
 NO_ANSWER(LOST_HERE, .brief = FROM ", but others reach it", .more = ": {reason}")
 NO_ANSWER(LOST_AT_PROXY, .brief = FROM ", but others reach it")

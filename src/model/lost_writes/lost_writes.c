@@ -153,6 +153,15 @@ void lost_writes_text(const struct kept_facts *f, const char *old_master,
 	}
 }
 
+void lost_writes_screen_text(const struct kept_facts *f, const char *old_master,
+			     char out[static LOST_WRITES_TEXT_BYTES])
+{
+	lost_writes_text(f, old_master, out);
+	if (!lost_writes_some_gone(f) && f->state != LOST_WRITES_ELSEWHERE && f->left <= 0 &&
+	    f->writes > 0)
+		text_append(out, LOST_WRITES_TEXT_BYTES, ", but missing on the master");
+}
+
 void lost_writes_decision_text(const struct kept_facts *f, const char *old_master,
 			       char out[static LOST_WRITES_TEXT_BYTES])
 {

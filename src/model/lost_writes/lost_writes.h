@@ -46,6 +46,9 @@ bool lost_writes_growing_at(const struct model *m, const struct group *g, uint32
  * 6382 are gone for good: ...". old_master is the old master's name, here 6382. */
 void lost_writes_text(const struct kept_facts *f, const char *old_master,
 		      char out[static LOST_WRITES_TEXT_BYTES]);
+/* The same, but "kept" cannot be taken for good news. */
+void lost_writes_screen_text(const struct kept_facts *f, const char *old_master,
+			     char out[static LOST_WRITES_TEXT_BYTES]);
 /* Says what became of the writes that are not kept. Until its demotion, the old master has them. */
 const char *lost_writes_gone_text(const struct kept_facts *f);
 /* Describes the operator's decision: "311 writes of 6382 were given back to the new master". */

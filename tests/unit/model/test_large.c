@@ -3,7 +3,7 @@
 #include "config.h"
 
 #include "model/store.h"
-#include "views/nodes/nodes_private.h"
+#include "views/topology/topology.h"
 #include "views/slots/slots_private.h"
 #include "tests/unit/helpers/worlds.h"
 
@@ -383,12 +383,12 @@ static struct world groups_that_answer(int nodes)
 
 static unsigned long filled_nodes, filled_shards;
 
-void __real_node_row_fill(struct node_row *row, const struct view_context *c);
-void __wrap_node_row_fill(struct node_row *row, const struct view_context *c);
-void __wrap_node_row_fill(struct node_row *row, const struct view_context *c)
+void __real_topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c);
+void __wrap_topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c);
+void __wrap_topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c)
 {
 	filled_nodes += !row->filled;
-	__real_node_row_fill(row, c);
+	__real_topology_fill_row(t, row, c);
 }
 
 void __real_slots_owner_fill(struct owner *o, const struct view_context *c);

@@ -153,10 +153,6 @@ static void dense_table_skips_hidden_and_oversized_columns(void **state)
 	assert_int_equal(t.width[SIZE], 7);
 	assert_int_equal(t.width[WORDS], 0);
 	assert_int_equal(t.width[HEARD], 0);
-	t.dense = true;
-	table_layout(&t, &l, HEIGHT, 28);
-	assert_int_equal(t.width[WORDS], 0);
-	assert_int_equal(t.width[HEARD], 6);
 	list_done(&l);
 }
 

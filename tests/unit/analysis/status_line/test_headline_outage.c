@@ -305,7 +305,7 @@ static void an_unknown_failover_of_several_masters_is_not_promised(void **state)
 	link_lost(&w, 21001);
 	link_lost(&w, 21004);
 	tick(&w, 1000);
-	assert_has(rendered(&w, true), "NO MASTER | all 2 masters are down |");
+	assert_has(rendered(&w, true), "NO MASTER | both masters are down |");
 	assert_lacks(rendered(&w, true), "replace them");
 	world_end(&w);
 }

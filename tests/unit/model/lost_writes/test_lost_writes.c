@@ -62,7 +62,7 @@ static void warning_stays_until_operator_decides(void **state)
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	advance_one_hour(&w);
 	assert_has(status_line(&w, &h), "WARNING | 21002 is master since ");
-	assert_has(status_line(&w, &h), "; 311 writes of the old one are kept | clients can write "
+	assert_has(status_line(&w, &h), "; 311 writes of the old one are kept, but missing on the master | clients can write "
 					"| give back 311 missing writes to 21002 (:give-back)");
 	assert_string_equal(h.least, "the new master lacks writes");
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
@@ -93,7 +93,7 @@ static void recovery_headline_mentions_stored_writes(void **state)
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 1);
 	assert_has(status_line(&w, &h), "RECOVERED | 21002 is master since ");
 	assert_has(status_line(&w, &h),
-		   "; 1 write of the old one is kept; 21001 does not answer | ");
+		   "; 1 write of the old one is kept, but missing on the master; 21001 does not answer | ");
 	assert_has(status_line(&w, &h), "give back 1 missing write to 21002 (:give-back)");
 	assert_has(printed_plan(&w), "2. start 127.0.0.1:21001");
 	world_end(&w);

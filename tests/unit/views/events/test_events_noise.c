@@ -175,10 +175,24 @@ static void a_newer_event_folds_the_failover(void **state)
 	world_end(&w);
 }
 
+static void a_dead_sentinel_has_one_row_for_all_masters(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	message(&w, 26001, "+monitor", "master carts 127.0.0.1 21009 quorum 2");
+	message(&w, 26001, "+sdown", "sentinel c 127.0.0.1 26003 @ mymaster 127.0.0.1 21001");
+	message(&w, 26001, "+sdown", "sentinel c 127.0.0.1 26003 @ carts 127.0.0.1 21009");
+	assert_int_equal(events_of(&w, EVENT_SDOWN), 2);
+	assert_int_equal(on_dashboard(&w, "+sdown"), 1);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_newer_event_folds_the_failover),
+	    cmocka_unit_test(a_dead_sentinel_has_one_row_for_all_masters),
 	    cmocka_unit_test(only_the_first_login_is_minor),
 	    cmocka_unit_test(login_through_a_forwarded_port_is_minor),
 	    cmocka_unit_test(failed_tunnel_has_one_row),

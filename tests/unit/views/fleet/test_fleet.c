@@ -120,10 +120,9 @@ static void test_worst_first(void **state)
 	assert_has(line_with(text, "10.1.0.1:6379"), "1/1");
 	assert_has(strstr(text, "Events of all deployments"), "10.1.1.1:6379: ");
 	free(text);
-	/* Narrower, what is the matter has a row of its own, which the cursor passes. */
+	/* A dead master has no figures, so its words have their room. */
 	text = draw_view(v, &c, 24, 80, false);
-	assert_lacks(line_with(text, "✖ 10.1.2.1:6379"), "11 s");
-	assert_has(strstr(text, "✖ 10.1.2.1:6379"), "11 s");
+	assert_has(line_with(text, "✖ 10.1.2.1:6379"), "down 11 s");
 	v->ops->act(v, &c, CMD_DOWN);
 	assert_int_equal(selected_in(v), deployment_of(&w, 2));
 	free(text);

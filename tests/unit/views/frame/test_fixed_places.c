@@ -138,7 +138,9 @@ static void stray_writes_do_not_make_the_master_new(void **state)
 	facts.old_master_id = id_at(&w, 21002);
 	facts.new_master_id = id_at(&w, 21001);
 	apply_lost_writes_facts(&w, &facts);
-	assert_string_equal(line_of(&w).text, "21001 is master; 45 writes of 21002 are kept");
+	assert_string_equal(
+	    line_of(&w).text,
+	    "21001 is master; 45 writes of 21002 are kept, but missing on the master");
 	assert_string_equal(line_of(&w).brief, "master 21001 lacks writes of 21002");
 	world_end(&w);
 }

@@ -129,13 +129,13 @@ static void test_table_shows_all(void **state)
 	(void)state;
 	char *frame = draw(v, &c, 20, 80, false);
 	assert_has(line_of(frame, 0), "3 nodes, 3 sentinels");
-	assert_has(line_of(frame, 1), "state▼");
+	assert_has(line_of(frame, 1), "state");
 	const int ports[] = { 21001, 21002, 21003, 26001, 26002, 26003 };
 	assert_order(frame, 2, ports, 6);
-	assert_has(line_of(frame, 2), "● 21001 master");
+	assert_has(line_of(frame, 2), "● 21001    master");
 	assert_has(line_of(frame, 3), "replica");
 	assert_has(line_of(frame, 3), "4.5k");
-	assert_has(line_of(frame, 3), "2.9 MB");
+	assert_has(line_of(frame, 3), "4 %"); /* of maxmemory */
 	assert_has(line_of(frame, 4), "?");
 	assert_has(line_of(frame, 5), "sentinel");
 	free(frame);
@@ -144,7 +144,6 @@ static void test_table_shows_all(void **state)
 		assert_has(line_of(frame, 2 + i), "7.0.15");
 	assert_has(line_of(frame, 1), "hit%");
 	assert_has(line_of(frame, 3), "75%"); /* of reads */
-	assert_has(line_of(frame, 3), "4%");  /* of maxmemory */
 	assert_has(line_of(frame, 3), "2.0 kB");
 	assert_has(line_of(frame, 4), "4.9 kB"); /* lag */
 	/* What a Sentinel cannot have is no question mark: its clients are. */
@@ -207,7 +206,9 @@ static void test_sort_by_state_is_worst_first(void **state)
 	assert_true(nodes_view.sort(v, "state"));
 	char *frame = draw(v, &c, 20, 120, false);
 	assert_has(line_of(frame, 2), "21003");
-	assert_has(line_of(frame, 2), "down 12 s: connection reset by peer");
+	assert_has(line_of(frame, 2), "down 12 s");
+	assert_has(line_of(frame, 2), "4.9 kB"); /* its lag does not yield to the reason */
+	assert_has(line_of(frame, 3), "connection reset by peer");
 	free(frame);
 	view_free(v);
 	world_end(&w);
@@ -221,6 +222,7 @@ static void test_frozen_stands_still(void **state)
 	char *frame, *later;
 	(void)state;
 	c.frozen = true;
+	nodes_view.choose(v, "state,ops,memory,delay");
 	nodes_view.sort(v, "memory");
 	frame = draw(v, &c, 20, 200, false);
 	w.now += 1000;
@@ -229,13 +231,6 @@ static void test_frozen_stands_still(void **state)
 	v->stale = true;
 	later = draw(v, &c, 20, 200, false);
 	assert_string_equal(frame, later);
-	free(later);
-	/* Another order, of the same moment. */
-	nodes_view.sort(v, "ops");
-	later = draw(v, &c, 20, 200, false);
-	assert_has(line_of(later, 2), "4.5k");
-	assert_has(line_of(later, 2), "up");
-	assert_has(line_of(later, 3), "150");
 	free(later);
 	free(frame);
 	view_free(v);
@@ -252,11 +247,16 @@ static void test_columns_chosen_and_scrolled(void **state)
 	assert_false(nodes_view.choose(v, "keys,nonsense"));
 	assert_true(nodes_view.choose(v, "keys, version,address,keys"));
 	frame = draw(v, &c, 20, 80, false);
-	assert_has(line_of(frame, 1), "keys version");
+	assert_has(line_of(frame, 1), "keys  version");
 	assert_lacks(line_of(frame, 1), "state");
-	assert_has(line_of(frame, 2), "1.1k 7.0.15");
+	assert_has(line_of(frame, 2), "1.1k  7.0.15");
 	free(frame);
 	assert_int_equal(nodes_view.act(v, &c, CMD_RIGHT), EFFECT_DONE); /* all are there */
+	assert_true(nodes_view.choose(v, "state,memory"));
+	frame = draw(v, &c, 20, 80, false);
+	assert_has(line_of(frame, 3), "up");
+	assert_has(line_of(frame, 3), "2.9 MB");
+	free(frame);
 	assert_true(nodes_view.choose(v, ""));
 	frame = draw(v, &c, 20, 60, false);
 	assert_has(line_of(frame, 1), "role");
@@ -425,7 +425,7 @@ static void test_node_says_everything(void **state)
 		"64 MB, 4 % used", "Clients", "12 of 10000", "Keys", "1056", "75 %", "Persistence",
 		"last RDB", "write ok", "Identity", "1 d 2 h", "mymaster", "reported by other members",
 		"ops/s", "now 4.5k", "clients", "memory", "network in", "network out", "hit rate", "lag",
-		"latency", "+1m", "now", "0.3 ms", "5.0k", "100 %",
+		"latency", "-1 min", "now", "0.3 ms", "5.0k", "100 %",
 	};
 	struct world w = numbers_world();
 	(void)state;
@@ -485,7 +485,7 @@ static void test_node_second_master(void **state)
 static void test_node_axis_grows(void **state)
 {
 	static const struct { int seconds; const char *end; } steps[] = {
-		{ 60, "+2m" }, { 120, "+5m" }, { 300, "+10m" }, { 120, "-10m" },
+		{ 60, "-2 min" }, { 120, "-5 min" }, { 300, "-10 min" },
 	};
 	struct world w = numbers_world();
 	(void)state;

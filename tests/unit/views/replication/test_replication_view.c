@@ -12,7 +12,7 @@ static void test_replication_words(void **state)
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
 	assert_has(line_with(text, "10.0.0.3"), " ···················· ");
 	assert_has(line_with(text, "10.0.0.4"), "7.3 s 570 kB↑ ■■■■■■■■■■■········· ");
-	assert_has(line_with(text, " lag  bytes"), "0 ──────────── 1 min");
+	assert_has(line_with(text, " lag  bytes"), "0 ── 1s── 10s──── 1m");
 	assert_has(line_with(text, "10.0.0.4"), "570 kB");
 	assert_has(text, "full resync risk in");
 	free(text);
@@ -128,10 +128,10 @@ static void test_delay_is_a_warning_whatever_the_backlog(void **state)
 		data_nodes_say(&w, 7000000 + i * 100, (i < 23 ? i : 23) * 100);
 	}
 	for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
-		char *text = draw_fresh(lists[i], &w, "", 22, lists[i] == &nodes_view ? 120 : 80);
+		char *text = draw_fresh(lists[i], &w, "", 22, 80);
 
 		assert_has(line_with(text, "◐ 10.0.0.4"), "lags by 23 s");
-		assert_has(line_with(text, "◐ 10.0.0.4"), lists[i] == &topology_view ? " ■■■■■· " : "■■■■■■■■■···");
+		assert_has(line_with(text, "◐ 10.0.0.4"), lists[i] != &replication_view ? " ■■■■■· " : "■■■■■■■■■···");
 		free(text);
 	}
 	model_free(w.m);

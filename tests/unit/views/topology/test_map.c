@@ -108,7 +108,7 @@ static void screens_agree_on_a_replaced_master(void **state)
 
 		assert_has(text, "old master down");
 		if (screens[i] == &nodes_view)
-			assert_has(text, "ops/s  clients  memory");
+			assert_has(text, "ops/s  memory");
 		free(text);
 	}
 	world_end(&w);
