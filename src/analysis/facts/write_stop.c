@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "model/node_settings.h"
 #include "model/series.h"
+#include "model/server_config.h"
 
 #define HORIZON_S     600
 #define PARTS         3 /* of the observed time; each must have its share of the growth */
@@ -76,7 +77,7 @@ static int64_t seconds_until_too_few(const struct node *n)
 	if (f->good_replicas <= 0 ||
 	    replicas_heard_within(f, ACK_OVERDUE_S - 1) >= f->good_replicas)
 		return -1;
-	int64_t needed = setting_number(n, "min-replicas-to-write");
+	int64_t needed = server_config_of(n, CONFIG_MIN_REPLICAS, NULL);
 	int64_t max_lag_s = setting_number(n, "min-replicas-max-lag"), silence_s = INT64_MAX;
 
 	/* The replica that completes the minimum decides. */

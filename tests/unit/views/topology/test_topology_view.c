@@ -609,7 +609,8 @@ static void test_only_a_filling_master_without_eviction_has_a_forecast(void **st
 
 static void test_overdue_acknowledgements_count_down(void **state)
 {
-	static const struct setting settings[] = {{"min-replicas-to-write", "1"}, {"min-replicas-max-lag", "10"}};
+	/* These are read rarely, so they predate a recent CONFIG SET. */
+	static const struct setting settings[] = {{"min-replicas-to-write", "0"}, {"min-replicas-max-lag", "10"}};
 	static const struct {
 		int first_s, second_s, left_s;
 	} cases[] = {{0, 9, 0}, {2, 2, 0}, {3, 8, 8}, {10, 7, 4}, {11, 11, 0}};
@@ -618,6 +619,7 @@ static void test_overdue_acknowledgements_count_down(void **state)
 
 	(void)state;
 	node_settings_merge(node_settings_edit((struct node *)(uintptr_t)node_at(&w, 21001)), settings, 2);
+	((struct node *)(uintptr_t)node_at(&w, 21001))->config[CONFIG_MIN_REPLICAS] = 1;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		w.now += 1000;
 		snprintf(lines, sizeof(lines),
