@@ -270,7 +270,7 @@ static void put_latency(int64_t value, char *out)
 /* --- the table ----------------------------------------------------------------------------- */
 
 const char *const node_column_names[COLUMN_COUNT + 1] = {
-#define X(id, name, title, shape, help) [id] = name,
+#define X(id, name, title, shape, help) [id] = (name),
     NODE_COLUMNS(X)
 #undef X
 };
@@ -278,15 +278,15 @@ const char *const node_column_names[COLUMN_COUNT + 1] = {
 /* Widths hold the title with the arrow of the sorted column: nothing moves when that changes. */
 const struct node_column_info node_columns[COLUMN_COUNT] = {
 #define TEXTUAL(least, most, prio, put)                                                            \
-	.min = least, .max = most, .priority = prio, .left = true, .text = put
+	.min = (least), .max = (most), .priority = (prio), .left = true, .text = (put)
 #define ORDERED(least, most, prio, fall, get, put)                                                 \
-	TEXTUAL(least, most, prio, put), .falls = fall, .has_value = true, .value = get
+	TEXTUAL(least, most, prio, put), .falls = (fall), .has_value = true, .value = (get)
 #define NUMERIC(width, prio, get, put)                                                             \
-	.min = width, .max = width, .priority = prio, .falls = true, .has_value = true,            \
-	.value = get, .format = put
+	.min = (width), .max = (width), .priority = (prio), .falls = true, .has_value = true,      \
+	.value = (get), .format = (put)
 #define INFO(width, prio, member, how, put)                                                        \
 	NUMERIC(width, prio, NULL, put), .info_at = offsetof(struct info_facts, member),           \
-					 .info_how = how
+					 .info_how = (how)
 #define X(id, name, title, shape, help) [id] = {shape},
     NODE_COLUMNS(X)
 #undef X
@@ -308,7 +308,7 @@ int64_t node_column_value(enum node_column column, const struct view_context *c,
 const char *node_column_title(enum node_column column)
 {
 	static const char *const titles[COLUMN_COUNT] = {
-#define X(id, name, title, shape, help) [id] = title,
+#define X(id, name, title, shape, help) [id] = (title),
 	    NODE_COLUMNS(X)
 #undef X
 	};

@@ -62,8 +62,10 @@ static void warning_stays_until_operator_decides(void **state)
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	advance_one_hour(&w);
 	assert_has(status_line(&w, &h), "WARNING | 21002 is master since ");
-	assert_has(status_line(&w, &h), "; 311 writes of the old one are kept, but missing on the master | clients can write "
-					"| give back 311 missing writes to 21002 (:give-back)");
+	assert_has(
+	    status_line(&w, &h),
+	    "; 311 writes of the old one are kept, but missing on the master | clients can write "
+	    "| give back 311 missing writes to 21002 (:give-back)");
 	assert_string_equal(h.least, "the new master lacks writes");
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
@@ -92,8 +94,8 @@ static void recovery_headline_mentions_stored_writes(void **state)
 	assert_has(status_line(&w, &h), "RECOVERED | ");
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 1);
 	assert_has(status_line(&w, &h), "RECOVERED | 21002 is master since ");
-	assert_has(status_line(&w, &h),
-		   "; 1 write of the old one is kept, but missing on the master; 21001 does not answer | ");
+	assert_has(status_line(&w, &h), "; 1 write of the old one is kept, but missing on the "
+					"master; 21001 does not answer | ");
 	assert_has(status_line(&w, &h), "give back 1 missing write to 21002 (:give-back)");
 	assert_has(printed_plan(&w), "2. start 127.0.0.1:21001");
 	world_end(&w);
