@@ -233,13 +233,13 @@ names sentinels-one-zone
 wait_check 60 "min-replicas-unset is found" found min-replicas-unset
 wait_equal 60 "what is lost with a zone" "amsterdam service 3" zones 'fault_domains[0] | "\(.name) \(.loss) \(.sentinels)"'
 wait_equal 60 "a host whose loss does no harm" none zones 'fault_domains[] | select(.name == "127.0.1.2") | .loss'
-# on_screen NAME: its row has the message of the JSON.
+# on_screen NAME KEYS: its row has the message of the JSON.
 on_screen() {
 	local message
 	message=$(zones "fault_domains[] | select(.name == \"$1\") | .message")
-	[ -n "$message" ] && timeout 60 "$REDOUBT" -c "$WORK/zones.conf" --dump 200x30 --keys 8 | grep -F "$1 " | grep -F "$message"
+	[ -n "$message" ] && timeout 60 "$REDOUBT" -c "$WORK/zones.conf" --dump 200x30 --keys "$2" | grep -F "$1 " | grep -F "$message"
 }
-wait_check 60 "the screen says the same of the zone" on_screen amsterdam
-wait_check 60 "and of the host" on_screen 127.0.1.2
+wait_check 60 "the screen says the same of the zone" on_screen amsterdam 8
+wait_check 60 "and of the harmless host, once a filter asks" on_screen 127.0.1.2 '8/127.0.1.2<Enter>'
 ! server_has 602 || rule sentinels-with-master scli "${S[1]}" sentinel config set announce-ip 127.0.1.1
 finish
