@@ -58,7 +58,7 @@ struct plan_server {
 	struct expectation expected; /* of a wait; one that is not ready yet may lack a deadline */
 	unsigned kept_files;         /* of a start: the enum kept_files to keep first; 0: none */
 	bool has_own_data;           /* giving it up may lose data */
-	bool lost_may_be_ahead;      /* lost_id may have gone on replicating beyond a partition */
+	bool lost_may_be_ahead;      /* lost_id may have replicated more than anybody has seen */
 	bool withholds_steps;        /* the plan leaves out steps until this question is answered */
 };
 

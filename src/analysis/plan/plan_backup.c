@@ -347,13 +347,28 @@ bool may_outgrow_backup(const struct model *m, const struct node *n)
 	       server_last_role(n) != ROLE_REPLICA && standing_of(m, n) != STANDING_STOPPED;
 }
 
+/*
+ * The offset that the Sentinels report for an unseen replica is up to 10 s old. Amid several
+ * failures, they may have promoted a replica with less.
+ */
+static bool may_have_been_passed_over(const struct chain *c, const struct node *n,
+				      const struct node *master)
+{
+	if (!master || !c->g || c->g->view_count == 0 || !may_resume(c->p->m, n))
+		return false;
+	return node_says_master(master) && data_stream_of(master->info.replid2) != 0 &&
+	       !is_only_failure(c, n);
+}
+
 void state_loss(const struct chain *c, struct draft *step, const struct node *n,
 		const struct node *master)
 {
 	bool is_unknown = !n->is_sentinel && n->info_at_ms == 0 && answer_of(n) != ANSWER_DISCARD;
 	bool may_lose = master ? loss_of(c, n, master) != OVERWRITE_NONE : is_unknown;
+	bool may_be_ahead = !may_lose && is_unknown && may_have_been_passed_over(c, n, master);
 
-	if ((may_lose && !has_backup(c, n)) || may_outgrow_backup(c->p->m, n)) {
+	if (((may_lose || may_be_ahead) && !has_backup(c, n)) || may_outgrow_backup(c->p->m, n)) {
+		step->server.lost_may_be_ahead = may_be_ahead;
 		step->server.lost_id = n->id;
 		step->server.kept_id = master ? master->id : 0;
 	}

@@ -4,6 +4,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
+#include "analysis/replication/data_loss.h"
 #include "analysis/sentinel/repoint_plan.h"
 #include "analysis/sentinel/tilt.h"
 #include "analysis/state/transition.h"
@@ -85,11 +86,30 @@ static bool can_wait_stopped(const struct chain *c, const struct node *rival, co
 	       restarts_with_all_of(m, rival, rival) && is_rival(c, rival, n);
 }
 
+/* True if a silent replica with other keys may return together with n, and be elected. */
+static bool has_silent_rival(const struct chain *c, const struct node *n)
+{
+	const struct model *m = c->p->m;
+	const struct copy ours = copy_of(m, n);
+
+	if (c->p->d->kind == KIND_REPLICATION || n == chain_master(c) || !may_resume(m, n))
+		return false;
+	FOR_EACH_MEMBER(rival, m, c->g) {
+		const struct copy theirs = copy_of(m, rival);
+
+		if (rival != chain_master(c) && may_resume(m, rival) &&
+		    copy_needs_choice(&ours.survives, &theirs.survives) &&
+		    needs_backup(c, n, rival))
+			return true;
+	}
+	return false;
+}
+
 /* Keeps an election from erasing the copy on n when it returns. Returns a rival that remains. */
 static const struct node *guard_election(struct chain *c, const struct node *n)
 {
 	const struct node *rival, *remaining = NULL;
-	bool is_exposed = may_meet_successor(c, n);
+	bool is_exposed = may_meet_successor(c, n) || has_silent_rival(c, n);
 	struct chain guard = {.p = c->p, .g = c->g, .isolated = n};
 	size_t mark = c->p->count;
 
@@ -422,7 +442,10 @@ static void plan_outage(struct chain *c, const struct node *master)
 
 static void plan_rescue(struct chain *c, const struct node *master, const struct node *holder)
 {
-	bool is_direct = c->g->view_count > 0 && !sentinels_would_keep(c);
+	struct data_loss loss;
+	/* Without a proved loss, a failover would be graceful, and wait for the resync. */
+	bool is_proved = data_loss_is_imminent(c->p->m, c->g, c->p->now_ms, &loss);
+	bool is_direct = c->g->view_count > 0 && (!is_proved || !sentinels_would_keep(c));
 	struct draft *step;
 
 	if (needs_backup(c, master, holder) && cannot_resync(c, holder, master))
