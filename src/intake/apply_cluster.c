@@ -12,6 +12,7 @@
 #include "model/cluster/bus_reports.h"
 #include "model/address.h"
 #include "model/cluster/masterless.h"
+#include "model/cluster/nodes_digest.h"
 #include "model/cluster/reset.h"
 #include "model/change.h"
 #include "model/route.h"
@@ -409,7 +410,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 	const struct cluster_nodes_facts *f = obs->u.cluster_nodes;
 	struct deployment *d = deployment_get(m, n->deployment_id);
 	size_t nodes_before = m->node_count;
-	uint32_t unlinked = 0;
+	uint32_t unlinked = 0, empty_masters = 0;
 	struct node *another = says_another(m, n, f);
 	if (d == NULL)
 		return;
@@ -459,10 +460,14 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 		failure_reports_expire(m, member->member, n, f->count);
 		failure_reports_evaluate(m, d, member);
 		if (!line->link_connected && !(line->flags & (CFLAG_PFAIL | CFLAG_FAIL)))
-			unlinked |= CLUSTER_UNLINKED_BIT(member->id);
+			unlinked |= CLUSTER_NODE_BIT(member->id);
+		if ((line->flags & CFLAG_MASTER) && line->slot_count == 0)
+			empty_masters |= CLUSTER_NODE_BIT(member->id);
 	}
-	if (n->member != NULL)
+	if (n->member != NULL) {
 		n->member->unlinked = unlinked;
+		n->member->empty_masters = obs->again ? nodes_digest_empty_masters(m, d) : empty_masters;
+	}
 	d->listed_ms = d->cluster->nodes_at_ms = m->now_ms;
 	if (d->complete_ms == 0)
 		d->complete_ms = m->now_ms;

@@ -219,6 +219,7 @@ enum client_fault {
 	FAULT_PUBLISHES,     /* a fault only at an old master */
 	FAULT_IS_SENTINEL,   /* no fault: shows the Sentinels' user */
 	FAULT_NO_PROMOTION,  /* a command of a Sentinel's transaction was denied */
+	FAULT_LAST_LOGIN,    /* no fault: dates the last failed login */
 	FAULT_COUNT
 };
 
@@ -227,7 +228,7 @@ struct culprit {
 	enum client_fault fault;
 	char addr[64], name[48], user[48];
 	char command[32]; /* its last one, or the forbidden one */
-	int64_t idle_s;   /* only of FAULT_PUBLISHES */
+	int64_t idle_s;   /* only of FAULT_PUBLISHES and FAULT_LAST_LOGIN */
 };
 
 #define UNNAMED_USER "?" /* of a failed login, in place of an unknown name, which may be a password */
@@ -298,7 +299,7 @@ struct cluster_info_facts {
 	int64_t slots_assigned, slots_ok, slots_pfail, slots_fail;
 	int64_t known_nodes, size, current_epoch, my_epoch;
 	int64_t migrations_running; /* atomic ones; Redis 8.4+ */
-	int64_t meets_sent, meets_received, votes_received; /* unknown until there is one */
+	int64_t meets_sent, meets_received, votes_requested, votes_received; /* unknown until there is one */
 };
 
 enum cluster_flag {

@@ -93,7 +93,7 @@ struct claim_echo {
 	int64_t at_ms; /* first heard */
 };
 
-#define CLUSTER_UNLINKED_BIT(node_id) (UINT32_C(1) << (node_id) % 32)
+#define CLUSTER_NODE_BIT(node_id) (UINT32_C(1) << (node_id) % 32)
 
 /* What other cluster nodes say of a node, from the latest believed CLUSTER NODES. */
 struct cluster_member {
@@ -123,7 +123,8 @@ struct cluster_member {
 	size_t echo_count;
 	int64_t fail_since_ms;    /* 0: not flagged fail */
 	int64_t pfail_since_ms;
-	uint32_t unlinked;        /* CLUSTER_UNLINKED_BIT of those that it lists as disconnected, but not as failed */
+	uint32_t unlinked;        /* CLUSTER_NODE_BIT of those that it lists as disconnected, but not as failed */
+	uint32_t empty_masters;   /* CLUSTER_NODE_BIT of those that it lists as masters without slots */
 	struct endpoint own_addr, peer_addr; /* in its own CLUSTER NODES, and in that of a node that reaches it */
 	bool own_addr_fails, own_addr_works; /* the result of a test connection: address.h */
 	struct endpoint sought_addr; /* where node sought_by got no reply at misplaced_ms; unset: it has no address */

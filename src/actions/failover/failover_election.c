@@ -13,11 +13,14 @@
  * node").
  *
  * No server field has the time of the last election, so the age of the replication link is used.
- * Whether the replica won or lost, its current link was created after the election. */
+ * Whether the replica won or lost, its current link was created after the election. There is no
+ * wait if the replica's counters show that it has requested no vote since its start, and most
+ * voters list it as a replica. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/cluster/node_listing.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -30,6 +33,7 @@
 #define VOTER_WAIT_TIMEOUTS   2
 #define REPLY_VALUE_MAX       INT32_MAX
 #define FIRST_LINK_MS         2000
+#define LINK_AGE_ERROR_MS     1000 /* CLIENT LIST reports whole seconds */
 
 static bool is_valkey_from(const struct node *n, int64_t major, int64_t minor)
 {
@@ -135,30 +139,66 @@ static bool linked_from_start(const struct model *m, const struct node *n, int64
 				    llabs(linked_ms - n->phase.ended_ms) <= FIRST_LINK_MS));
 }
 
-/* The counters of MEET show that the statistics were not reset since the node joined. */
-static bool never_got_a_vote(const struct node *n, int64_t linked_ms)
+/* From Valkey 9.0 on, CONFIG RESETSTAT clears the counters of the cluster bus
+ * (cluster_legacy.c:resetClusterStats). A counted MEET shows that this has not happened. */
+static bool has_all_bus_counters(const struct node *n)
+{
+	return !is_valkey_from(n, 9, 0) || n->cluster_info.meets_sent > 0 ||
+	       n->cluster_info.meets_received > 0;
+}
+
+/* True if n has neither won nor lost an election since its start. */
+static bool never_requested_votes(const struct node *n, int64_t linked_ms)
 {
 	const struct cluster_info_facts *f = &n->cluster_info;
 
-	return n->cluster_info_at_ms > linked_ms && f->votes_received <= 0 &&
-	       (f->meets_sent > 0 || f->meets_received > 0);
+	return n->cluster_info_at_ms > linked_ms - LINK_AGE_ERROR_MS && has_all_bus_counters(n) &&
+	       f->votes_requested <= 0 && f->votes_received <= 0;
+}
+
+/* A voter that has missed a demotion lists the old master as a master without slots. */
+static bool lists_as_replica(const struct model *m, const struct node *voter, const struct node *n,
+			     int64_t since_ms)
+{
+	return node_listing_of(m, voter, n) == LISTED_REACHED && voter->member->self_ms >= since_ms &&
+	       !(voter->member->empty_masters & CLUSTER_NODE_BIT(n->id));
+}
+
+static bool majority_knows_role(const struct model *m, const struct node *n, int64_t linked_ms)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	const struct node *master = model_node(m, n->upstream_id);
+	int64_t since_ms = linked_ms - LINK_AGE_ERROR_MS;
+	size_t voters = 0, knowing = 0;
+
+	/* An earlier list may show n with the slots that it had as a master. */
+	if (master && master->member && master->member->claim_ms > since_ms)
+		since_ms = master->member->claim_ms;
+	FOR_EACH_NODE(voter, m, d->id) {
+		if (!node_has_slots(voter))
+			continue;
+		voters++;
+		knowing += lists_as_replica(m, voter, n, since_ms);
+	}
+	return is_majority(knowing, voters);
 }
 
 /* Returns when n can be elected again, or 0. A restart resets its own timer, but not the voters'. */
 static int64_t electable_ms(const struct model *m, const struct node *n, int64_t linked_ms,
 			    int64_t timeout_ms)
 {
-	int64_t seen_ms = promoted_ms(m, n);
+	int64_t seen_ms = promoted_ms(m, n), known_ms = 0, voters_ms = 0;
+	bool is_first_link = linked_from_start(m, n, linked_ms);
 
-	/* Every voter learns its new role from a ping, within half of the node timeout. */
-	if (seen_ms == 0 && never_got_a_vote(n, linked_ms) && !linked_from_start(m, n, linked_ms))
-		return linked_ms + timeout_ms / 2;
-	if (!linked_from_start(m, n, linked_ms))
+	if (!is_first_link && !never_requested_votes(n, linked_ms))
 		return (seen_ms != 0 && seen_ms < linked_ms ? seen_ms : linked_ms) +
 		       election_cooldown_ms(m, n, timeout_ms);
-	if (seen_ms == 0 || majority_has_no_cooldown(m, n))
-		return 0;
-	return seen_ms + VOTER_WAIT_TIMEOUTS * timeout_ms;
+	/* Every voter learns its new role from a ping, within half of the node timeout. */
+	if (!is_first_link && !majority_knows_role(m, n, linked_ms))
+		known_ms = linked_ms + timeout_ms / 2;
+	if (seen_ms != 0 && !majority_has_no_cooldown(m, n))
+		voters_ms = seen_ms + VOTER_WAIT_TIMEOUTS * timeout_ms;
+	return known_ms > voters_ms ? known_ms : voters_ms;
 }
 
 void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms)

@@ -164,7 +164,7 @@ static bool node_list_is_stale(const struct node *by, const struct node *n)
 static bool lists_as_connected(const struct model *m, const struct node *by, const struct node *n)
 {
 	return node_listing_of(m, by, n) == LISTED_REACHED &&
-	       !(by->member->unlinked & CLUSTER_UNLINKED_BIT(n->id));
+	       !(by->member->unlinked & CLUSTER_NODE_BIT(n->id));
 }
 
 bool rejoin_needs_cluster_nodes(const struct model *m, const struct node *by, const struct node *n)

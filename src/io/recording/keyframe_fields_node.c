@@ -115,6 +115,7 @@ static const struct state_field fields_cluster_info[] = {
 	WIDE(cluster_info_facts, meets_sent),
 	WIDE(cluster_info_facts, meets_received),
 	WIDE(cluster_info_facts, votes_received),
+	WIDE(cluster_info_facts, votes_requested),
 };
 RECORD_OF(cluster_info, cluster_info_facts, NULL);
 
@@ -188,6 +189,7 @@ static const struct state_field fields_member[] = {
 	TIME(cluster_member, fail_since_ms),
 	TIME(cluster_member, pfail_since_ms),
 	INT(cluster_member, unlinked, 0, UINT32_MAX),
+	INT(cluster_member, empty_masters, 0, UINT32_MAX),
 	TIME(cluster_member, misplaced_ms),
 	RECORD(cluster_member, own_addr, endpoint),
 	RECORD(cluster_member, peer_addr, endpoint),

@@ -69,6 +69,13 @@ void nodes_digest_record(const struct model *m, struct deployment *d, const stru
 }
 
 /* An identical reply from a second node confirms what the first sender reported about itself. */
+uint32_t nodes_digest_empty_masters(const struct model *m, const struct deployment *d)
+{
+	const struct node *first = model_node(m, d->cluster->said_by);
+
+	return first && first->member ? first->member->empty_masters : UINT32_MAX;
+}
+
 void nodes_digest_confirm(struct model *m, struct deployment *d, const struct node *by)
 {
 	struct node *first = node_get(m, d->cluster->said_by);

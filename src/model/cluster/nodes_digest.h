@@ -15,5 +15,7 @@
 uint64_t nodes_digest_reusable(const struct model *m, const struct node *n, int64_t now_ms);
 /* The same for a longer time. The caller must know that no ping in the reply is overdue. */
 uint64_t nodes_digest_stable(const struct model *m, const struct node *n, int64_t now_ms);
+/* Returns cluster_member.empty_masters for a reply that has the digest of the last parsed one. */
+uint32_t nodes_digest_empty_masters(const struct model *m, const struct deployment *d);
 
 #endif

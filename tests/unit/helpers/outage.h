@@ -74,6 +74,7 @@ struct outage_server {
 	int64_t restart_ms, loaded_ms, noticed_ms, save_ends_ms, pause_ends_ms;
 	struct contents saving;
 	bool has_failed_save;
+	bool was_elected;     /* since its start */
 	uint64_t open_batch;  /* the batch that its clients wrote last */
 	bool is_parked;       /* it replicates from port 0; `upstream` is its own index */
 	int64_t sync_ends_ms; /* of the full resync that it waits for, or 0 */

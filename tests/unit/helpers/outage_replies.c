@@ -211,11 +211,13 @@ static void reply_cluster_info(struct wire *c, const struct rig_command *command
 {
 	struct cluster_info_facts f = outage_cluster_info(&rig.o);
 
-	(void)command;
 	reply_text(&c->public.out,
 		   "cluster_state:%s\r\ncluster_slots_assigned:16384\r\ncluster_size:%d\r\n"
-		   "cluster_current_epoch:%d\r\n",
-		   f.state_ok ? "ok" : "fail", (int)f.size, (int)f.current_epoch);
+		   "cluster_current_epoch:%d\r\n%s",
+		   f.state_ok ? "ok" : "fail", (int)f.size, (int)f.current_epoch,
+		   rig.o.servers[command->server].was_elected
+		       ? "cluster_stats_messages_auth-req_sent:2\r\n"
+		       : "");
 }
 
 /* --- clients ---------------------------------------------------------------------------------- */

@@ -115,6 +115,7 @@ void outage_promote(struct outage *o, int index)
 void outage_elect(struct outage *o, int index)
 {
 	switch_master(o, index, o->kind == KIND_CLUSTER);
+	o->servers[index].was_elected = true;
 }
 
 /* sentinel.c:sentinelProcessHelloMessage. The highest epoch among the running Sentinels wins. */

@@ -32,6 +32,25 @@ static void expect_no_election_request(const struct world *w, struct action *a)
 	assert_int_equal(action_ask(a, w->m, argv, w->now), 0);
 }
 
+static void set_counters(struct world *w, struct cluster_info_facts facts)
+{
+	struct observation o = observe(w, ASK_CLUSTER_INFO, id_at(w, 7004));
+
+	facts.state_ok = true;
+	facts.size = 3;
+	o.u.cluster_info = &facts;
+	apply(w, &o);
+}
+
+/* Replica 7004 has won an election since its start. */
+static struct world elected_world(void)
+{
+	struct world w = cluster_world();
+
+	set_counters(&w, (struct cluster_info_facts){.votes_requested = 5, .votes_received = 2});
+	return w;
+}
+
 /* Opens the failover dialog for replica 7004, whose replication link is `seconds` old. */
 static struct action *open_with_link_age(const struct world *w, int seconds)
 {
@@ -49,7 +68,7 @@ static struct action *open_with_link_age(const struct world *w, int seconds)
 
 static void failover_waits_for_election_cooldown(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 	struct action *a = open_with_link_age(&w, 8);
 
 	(void)state;
@@ -69,7 +88,7 @@ static void failover_waits_for_election_cooldown(void **state)
 
 static void stopping_during_cooldown_sends_nothing(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 	struct action *a = open_with_link_age(&w, 8);
 
 	(void)state;
@@ -83,7 +102,7 @@ static void stopping_during_cooldown_sends_nothing(void **state)
 
 static void epoch_change_cancels_delayed_failover(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 	struct action *a = open_with_link_age(&w, 0);
 
 	(void)state;
@@ -100,7 +119,7 @@ static void epoch_change_cancels_delayed_failover(void **state)
 
 static void old_replication_link_causes_no_delay(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 	struct action *a = open_with_link_age(&w, 3600);
 
 	(void)state;
@@ -111,30 +130,56 @@ static void old_replication_link_causes_no_delay(void **state)
 	world_end(&w);
 }
 
-/* A master since the cluster's creation, and demoted before redoubt started. */
-static void replica_that_never_got_a_vote_has_no_cooldown(void **state)
+static void expect_wait(struct world *w, int link_age_s, const char *text)
 {
+	struct action *a = open_with_link_age(w, link_age_s);
+
+	assert_int_equal(has_line(a, "waits", text ? text : ""), text != NULL);
+	action_free(a);
+}
+
+/* Restarted, or a master since the cluster's creation. A lost election starts the timer too. */
+static void replica_that_never_requested_votes_has_no_cooldown(void **state)
+{
+	struct world w = cluster_world();
+
 	(void)state;
-	for (int64_t votes = 0; votes <= 1; votes++) {
-		struct world w = cluster_world();
-		struct cluster_info_facts facts = {
-		    .state_ok = true, .size = 3, .meets_sent = 1, .votes_received = votes};
-		struct observation o = observe(&w, ASK_CLUSTER_INFO, id_at(&w, 7004));
+	expect_wait(&w, 8, NULL);
+	set_counters(&w, (struct cluster_info_facts){.votes_requested = 5});
+	expect_wait(&w, 8, "12 s, then");
+	set_counters(&w, (struct cluster_info_facts){.votes_received = 1});
+	expect_wait(&w, 8, "12 s, then");
+	world_end(&w);
+}
 
-		o.u.cluster_info = &facts;
-		apply(&w, &o);
-		struct action *a = open_with_link_age(&w, 8);
+#define LIST_OF_7002(line_of_7004)                                                                 \
+	LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460")                                              \
+	LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922")                                   \
+	LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383")                                         \
+	line_of_7004 LINE_SLAVE(CID5, 7005, "", "", CID2, 2) LINE_SLAVE(CID6, 7006, "", "", CID3, 3)
 
-		assert_int_equal(has_line(a, "waits", ""), votes > 0);
-		action_free(a);
-		world_end(&w);
-	}
+/* A voter refuses its vote to a node that it lists as a master. */
+static void new_replica_waits_until_most_voters_know_its_role(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	expect_wait(&w, 0, "2.5 s, then");
+	cluster_nodes(&w, 7002, LIST_OF_7002(LINE_MASTER(CID4, 7004, "", "", 0, "")));
+	expect_wait(&w, 0, "2.5 s, then");
+	cluster_nodes(&w, 7002, LIST_OF_7002(LINE_SLAVE(CID4, 7004, "", "", CID1, 1)));
+	expect_wait(&w, 0, NULL);
+	/* These lists are older than a later link. */
+	w.now += 1500;
+	set_counters(&w, (struct cluster_info_facts){0});
+	expect_wait(&w, 0, "2.5 s, then");
+	world_end(&w);
 }
 
 /* The replication link is new only because the replica has just started. */
 static void restarted_replica_causes_no_delay(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 
 	(void)state;
 	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100,
@@ -155,7 +200,7 @@ static void end_load(struct world *w)
 
 static void link_after_lost_connection_may_follow_an_election(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 
 	(void)state;
 	link_refused(&w, 7004);
@@ -173,7 +218,7 @@ static void link_after_lost_connection_may_follow_an_election(void **state)
 
 static void restart_keeps_the_cooldown_of_the_voters(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 	struct failover_record *f = failover_open(w.m, group_get(w.m, node_at(&w, 7001)->group_id),
 						  id_at(&w, 7001), CAUSE_MANUAL);
 
@@ -190,7 +235,7 @@ static void restart_keeps_the_cooldown_of_the_voters(void **state)
 
 static void load_before_first_link_causes_no_delay(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 
 	(void)state;
 	end_load(&w);
@@ -219,7 +264,7 @@ static void runs_valkey(struct world *w, const char *version)
 
 static void valkey_8_1_has_no_election_cooldown(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 
 	(void)state;
 	runs_valkey(&w, "8.1.0");
@@ -234,7 +279,7 @@ static void valkey_8_1_has_no_election_cooldown(void **state)
 /* In Valkey 8.0 only the voters have a cooldown, not the replica. */
 static void valkey_8_0_has_half_the_cooldown(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 
 	(void)state;
 	runs_valkey(&w, "8.0.1");
@@ -244,10 +289,26 @@ static void valkey_8_0_has_half_the_cooldown(void **state)
 	world_end(&w);
 }
 
+/* CONFIG RESETSTAT clears its counters, and the voters of 8.0 have a cooldown. */
+static void valkey_9_needs_a_counted_meet(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	runs_valkey(&w, "8.0.1");
+	expect_wait(&w, 8, NULL);
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100,
+			INFO_LINKED "valkey_version:9.0.0\r\n");
+	expect_wait(&w, 8, "2.0 s, then");
+	set_counters(&w, (struct cluster_info_facts){.meets_sent = 1});
+	expect_wait(&w, 8, NULL);
+	world_end(&w);
+}
+
 /* The masters run different versions, as during a rolling upgrade. */
 static void cooldown_depends_on_version_of_most_voters(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 
 	(void)state;
 	runs_valkey(&w, "8.1.0");
@@ -266,7 +327,7 @@ static void cooldown_depends_on_version_of_most_voters(void **state)
 /* Without CLIENT LIST a recent election cannot be detected, so the command is not delayed. */
 static void denied_client_list_does_not_block_failover(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = elected_world();
 	struct action *a = open_on(&w, &action_failover, 7004);
 
 	(void)state;
@@ -287,7 +348,9 @@ int main(void)
 	    cmocka_unit_test(stopping_during_cooldown_sends_nothing),
 	    cmocka_unit_test(epoch_change_cancels_delayed_failover),
 	    cmocka_unit_test(old_replication_link_causes_no_delay),
-	    cmocka_unit_test(replica_that_never_got_a_vote_has_no_cooldown),
+	    cmocka_unit_test(replica_that_never_requested_votes_has_no_cooldown),
+	    cmocka_unit_test(new_replica_waits_until_most_voters_know_its_role),
+	    cmocka_unit_test(valkey_9_needs_a_counted_meet),
 	    cmocka_unit_test(restarted_replica_causes_no_delay),
 	    cmocka_unit_test(link_after_lost_connection_may_follow_an_election),
 	    cmocka_unit_test(restart_keeps_the_cooldown_of_the_voters),
