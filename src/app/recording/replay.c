@@ -322,11 +322,11 @@ static bool go_to_start(struct app *app, struct buf *err)
 	} else {
 		at_ms = o->mode == RUN_SCREEN ? player_begin_ms(r->player) : player_end_ms(r->player);
 	}
-	/* --events begin at the begin. */
-	if (o->mode == RUN_EVENTS) {
+	if (o->mode == RUN_EVENTS)
 		r->now_ms = at_ms;
+	/* A key frame comes with all earlier events, unless they are more than the log holds. */
+	if (o->mode == RUN_EVENTS && player_mark_count(r->player) >= EVENT_RING_DEFAULT)
 		at_ms = player_begin_ms(r->player);
-	}
 	struct buf why = BUF_INIT;
 	bool ok = jump(app, at_ms, &why);
 	if (!ok)
