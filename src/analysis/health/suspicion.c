@@ -41,12 +41,26 @@ static int64_t next_increment_ms(const struct node *n, int64_t count)
 	return gap_s < 1 || gap_s > FREQUENT_GAP_S ? RETRY_MS : FEW_POLLS_MS;
 }
 
+/* True if ACL LOG shows that no login has failed for longer than a snapshot would keep polling. */
+static bool failed_logins_are_old(const struct node *n)
+{
+	const struct culprit *last = culprit_of(n, FAULT_LAST_LOGIN);
+
+	return last && last->idle_s * 1000 >= SUSPICION_MAX_MS;
+}
+
+bool suspicion_needs_acl_log(const struct node *n)
+{
+	return next_increment_ms(n, n->info.errors_wrongpass) > 0;
+}
+
 /* Each indication below returns for how long after its discovery n is worth polling; 0: it is absent. */
 
 static int64_t refused_clients(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
-	const int64_t counters[] = {f->errors_wrongpass,     f->errors_nogroup,
+	int64_t failed_logins = failed_logins_are_old(n) ? 0 : f->errors_wrongpass;
+	const int64_t counters[] = {failed_logins,           f->errors_nogroup,
 				    f->rejected_connections, f->closed_for_output,
 				    f->closed_for_query,     f->evicted_clients};
 	int64_t most = server_is_replica(n) ? next_increment_ms(n, f->errors_readonly) : 0;
@@ -206,17 +220,28 @@ static int64_t two_masters(const struct model *m, const struct node *n)
 	return relative_may_conflict(m, n) ? RETRY_MS : 0;
 }
 
-static bool has_indication(const struct model *m, const struct node *n)
+const char *suspicion_indication(const struct model *m, const struct node *n)
 {
-	const int64_t spans_ms[] = {refused_clients(n), failed_commands(n), lag(m, n),
-				    resyncs(n),         connection_leak(n), hot_shard(m, n),
-				    disagreement(m, n), cluster_node(m, n), two_masters(m, n)};
-	int64_t age_ms = n->info_at_ms - n->joined_ms;
+	const struct {
+		int64_t span_ms;
+		const char *what;
+	} all[] = {
+	    {refused_clients(n), "still refuses clients"},
+	    {failed_commands(n), "still returns errors"},
+	    {lag(m, n), "lags"},
+	    {resyncs(n), "keeps losing its replicas"},
+	    {connection_leak(n), "has a connection leak"},
+	    {hot_shard(m, n), "is overloaded"},
+	    {disagreement(m, n), "is the master for all Sentinels"},
+	    {cluster_node(m, n), "still redirects clients, or has a wrong address"},
+	    {two_masters(m, n), "is a second master"},
+	    {client_errors_are_undecided(m, n) ? SUSPICION_MAX_MS : 0, "still returns errors"},
+	};
 
-	for (size_t i = 0; i < sizeof(spans_ms) / sizeof(spans_ms[0]); i++)
-		if (spans_ms[i] > 0 && age_ms < spans_ms[i])
-			return true;
-	return age_ms < SUSPICION_MAX_MS && client_errors_are_undecided(m, n);
+	for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++)
+		if (all[i].span_ms > 0 && n->info_at_ms - n->joined_ms < all[i].span_ms)
+			return all[i].what;
+	return NULL;
 }
 
 /* Whatever else is wrong, the readiness depends on whether the candidate's lag is above the warning. */
@@ -293,8 +318,8 @@ static bool has_suspect(const struct model *m, const struct deployment *d, int64
 	FOR_EACH_NODE(n, m, d->id) {
 		if (full_resync_seems_to_fail(m, n))
 			return true;
-		if (node_answers(n) && (lag_is_undecided(m, n) ||
-					(has_indication(m, n) && looks_healthy(m, n, now_ms))))
+		if (node_answers(n) && (lag_is_undecided(m, n) || (suspicion_indication(m, n) &&
+								   looks_healthy(m, n, now_ms))))
 			return true;
 	}
 	return false;

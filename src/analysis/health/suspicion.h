@@ -14,6 +14,10 @@
 /* The longest time that a snapshot keeps polling because of an indication. */
 #define SUSPICION_MAX_MS 12000
 
+/* True if n counts failed logins that are an indication unless ACL LOG shows that they are old. */
+bool suspicion_needs_acl_log(const struct node *n);
+/* Returns what further polls of n would prove or refute, such as "lags"; or NULL. */
+const char *suspicion_indication(const struct model *m, const struct node *n);
 /* True if one INFO of n, ahead of the schedule, can clear an indication. */
 bool suspicion_needs_poll(const struct model *m, const struct node *n, int64_t now_ms);
 /*

@@ -11,6 +11,7 @@
 #include "model/clients/client_errors.h"
 #include "model/clients/clients.h"
 #include "analysis/health/health.h"
+#include "analysis/health/suspicion.h"
 #include "io/redis/culprits.h"
 #include "analysis/sentinel/promotion_acl.h"
 #include "model/node_settings.h"
@@ -38,6 +39,13 @@ static bool needs_acl_log(const struct model *m, const struct node *n)
 	return client_errors_of(n, FAULT_WRONG_PASSWORD) || client_errors_of(n, FAULT_FORBIDDEN) ||
 	       client_errors_seem_harmless(n) ||
 	       (n->info.errors_noperm > 0 && sentinels_sought(m, n));
+}
+
+/* Only a snapshot, which does not subscribe, would otherwise wait for the next failed login. */
+static bool needs_login_date(const struct entry *e, const struct node *n)
+{
+	return !e->watch->config.subscribe && !(e->asked & QUESTION_BIT(ASK_ACL_LOG)) &&
+	       suspicion_needs_acl_log(n);
 }
 
 static void request_if_due(struct entry *e, enum question q, int64_t *due_ms, int64_t interval_ms)
@@ -88,7 +96,7 @@ void watch_ask_culprits(struct entry *e)
 		request_if_due(e, ASK_CULPRITS, &e->sentinel_user_ms, SENTINEL_USER_MS);
 	if (!needs_acl_log(m, n) && promotion_acl_needs_log(m, n))
 		request_if_due(e, ASK_ACL_LOG, &e->acl_log_ms, WATCHERS_REPEAT_MS);
-	if (needs_acl_log(m, n))
+	if (needs_acl_log(m, n) || needs_login_date(e, n))
 		request_if_due(e, ASK_ACL_LOG, &e->acl_log_ms, REPEAT_MS);
 	if (node_is_watched_master(m, n) && !watch_is_plain(e))
 		request_if_due(e, ASK_SENTINEL_WATCHERS, &e->rivals_ms, WATCHERS_REPEAT_MS);

@@ -21,7 +21,7 @@ static const char *const fault_names[] = {
     [FAULT_NO_PASSWORD] = "anonymous",    [FAULT_FORBIDDEN] = "forbidden",
     [FAULT_READS_NOT] = "memory",         [FAULT_NO_HELLO] = "hello",
     [FAULT_PUBLISHES] = "publishes",      [FAULT_IS_SENTINEL] = "sentinel",
-    [FAULT_NO_PROMOTION] = "promotion",
+    [FAULT_NO_PROMOTION] = "promotion",   [FAULT_LAST_LOGIN] = "last-login",
 };
 #define NAMED_FAULTS (sizeof(fault_names) / sizeof(fault_names[0]))
 
@@ -212,6 +212,21 @@ static void rank_log_entry(struct suspect suspects[static FAULT_COUNT], const st
 		keep_worst(&suspects[FAULT_FORBIDDEN], candidate);
 }
 
+/* The log starts with its newest entry, and a repeated failure moves its entry there. */
+static void add_last_login(struct buf *out, const struct reply *log)
+{
+	for (size_t i = 0; i < log->element_count; i++) {
+		if (!span_is(text_in(log->elements[i], "reason"), "auth"))
+			continue;
+		int64_t age_s = number_of(text_in(log->elements[i], "age-seconds"));
+
+		if (age_s >= 0)
+			buf_addf(out, "fault=%s idle=%d\n", fault_names[FAULT_LAST_LOGIN],
+				 age_s < RECENT_S ? (int)age_s : RECENT_S - 1);
+		return;
+	}
+}
+
 void culprits_extract_acl_log(struct buf *out, const struct reply *log, const char *known_users)
 {
 	struct suspect suspects[FAULT_COUNT] = {0};
@@ -219,6 +234,7 @@ void culprits_extract_acl_log(struct buf *out, const struct reply *log, const ch
 	for (size_t i = 0; i < log->element_count; i++)
 		rank_log_entry(suspects, log->elements[i], known_users);
 	add_lines(out, suspects);
+	add_last_login(out, log);
 }
 
 /* Only Sentinels send these commands to a Sentinel. Their connections may have no name. */
