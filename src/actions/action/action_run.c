@@ -303,7 +303,7 @@ static bool end_wait(struct action *a, const struct model *m, int64_t now_ms)
 	char wait[UNITS_BYTES];
 	if (now_ms < a->held_until_ms) {
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
-			 "nothing was sent yet: waits %s",
+			 "nothing was sent yet: waits %s, until the replica can be elected again",
 			 units_duration(a->held_until_ms - now_ms, wait));
 		return false;
 	}

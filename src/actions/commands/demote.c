@@ -523,7 +523,7 @@ static void check_progress(struct action *a, const struct model *m, int64_t now_
 
 	if (d->linked_ms == 0 && attached_is_linked(a, m))
 		d->linked_ms = now_ms;
-	if (d->step == DEMOTE_VERIFY && !client_impact_is_over(a, now_ms))
+	if (d->step == DEMOTE_VERIFY && client_impact_waits(a, now_ms))
 		return;
 	a->loss.is_saved |= has_kept_writes(a, m);
 	attached_follow(a, m, d->linked_ms != 0 ? d->linked_ms : now_ms);

@@ -146,7 +146,7 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 		return;
 	if (a->failover.agreed_ms == 0)
 		a->failover.agreed_ms = now_ms;
-	if (!client_impact_is_over(a, now_ms))
+	if (client_impact_waits(a, now_ms))
 		return;
 	if (client_impact_format(a, m, felt, sizeof(felt)))
 		text_format(waited, sizeof(waited), "; %s", felt);

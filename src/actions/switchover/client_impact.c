@@ -73,6 +73,11 @@ void client_impact_disconnected(struct action *a, int64_t now_ms)
 	a->felt->unknown |= !a->felt->listed_paused;
 }
 
+static bool must_list_old_master(const struct client_impact *impact)
+{
+	return !impact->listed_old && reconnects_may_return(&impact->reconnects);
+}
+
 uint32_t client_impact_node_to_list(const struct action *a, int64_t now_ms)
 {
 	const struct client_impact *impact = a->felt;
@@ -83,8 +88,7 @@ uint32_t client_impact_node_to_list(const struct action *a, int64_t now_ms)
 		return !impact->listed_paused      ? impact->old_id
 		       : impact->must_list_replica ? impact->new_id
 						   : 0;
-	if (!impact->listed_old && !impact->reconnects.redirects &&
-	    now_ms - impact->closed_ms >= RECONNECTS_SETTLED_MS)
+	if (must_list_old_master(impact) && now_ms - impact->closed_ms >= RECONNECTS_SETTLED_MS)
 		return impact->old_id;
 	if (reconnects_is_over(&impact->reconnects, now_ms))
 		return 0;
@@ -119,14 +123,23 @@ void client_impact_handle_list(struct action *a, uint32_t node_id,
 	}
 }
 
-bool client_impact_is_over(const struct action *a, int64_t now_ms)
+static bool is_over(const struct action *a, int64_t now_ms)
 {
 	const struct client_impact *impact = a->felt;
 
 	return impact == NULL || impact->unknown || impact->closed_ms == 0 ||
 	       now_ms - impact->closed_ms > RECONNECTS_LIMIT_MS ||
-	       ((impact->listed_old || impact->reconnects.redirects) &&
-		reconnects_is_over(&impact->reconnects, now_ms));
+	       (!must_list_old_master(impact) && reconnects_is_over(&impact->reconnects, now_ms));
+}
+
+bool client_impact_waits(struct action *a, int64_t now_ms)
+{
+	if (is_over(a, now_ms))
+		return false;
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome),
+		    "waiting up to %d s to see where the clients reconnect",
+		    RECONNECTS_LIMIT_MS / 1000);
+	return true;
 }
 
 static const char *old_master_name(const struct client_impact *impact, const struct model *m,

@@ -25,8 +25,9 @@ void client_impact_begin(struct action *a, const struct model *m, const struct n
 			 int64_t paused_ms, bool redirects);
 void client_impact_promoted(struct action *a, uint32_t new_id, bool was_replica);
 void client_impact_disconnected(struct action *a, int64_t now_ms);
-/* True when every client that had to wait has reconnected, or the measurement has ended. */
-bool client_impact_is_over(const struct action *a, int64_t now_ms);
+/* True until every client that had to wait has reconnected, or the measurement has ended. States
+ * that wait in the action's dialog. */
+bool client_impact_waits(struct action *a, int64_t now_ms);
 /* Sets *ms to how long client writes waited during the switchover, or to FACT_UNKNOWN. Returns
  * false if the length of the pause should be reported instead. */
 bool client_impact_wait_ms(const struct action *a, int64_t *ms);

@@ -65,6 +65,12 @@ static struct reconnects_group *group_of(struct reconnects *r, const struct clie
 	return g;
 }
 
+/* True for an exporter or another redoubt: they poll every second and never write. */
+static bool is_monitoring_tool(const struct client_entry *c)
+{
+	return c->is_in_handshake && c->idle_s != FACT_UNKNOWN && c->idle_s <= 1;
+}
+
 /* --- before the clients are disconnected ------------------------------------------------------ */
 
 void reconnects_begin(struct reconnects *r, int64_t paused_ms, bool redirects)
@@ -105,6 +111,7 @@ void reconnects_record_paused(struct reconnects *r, const struct client_list_rep
 			      int64_t now_ms)
 {
 	r->left_ms = now_ms;
+	r->applications = c->left_out;
 	for (size_t i = 0; i < RECONNECTS_GROUPS; i++)
 		r->groups[i].before = r->groups[i].waited = 0;
 	for (size_t i = 0; i < c->count; i++) {
@@ -112,6 +119,7 @@ void reconnects_record_paused(struct reconnects *r, const struct client_list_rep
 
 		if (c->clients[i].id == r->own_id)
 			continue;
+		r->applications += !is_monitoring_tool(&c->clients[i]);
 		g = group_of(r, &c->clients[i]);
 		if (c->clients[i].wait == CLIENT_BLOCKED_BY_PAUSE)
 			record_first_write(r, &c->clients[i], now_ms);
@@ -215,12 +223,6 @@ static bool wants_to_write(const struct reconnects *r, const struct client_entry
 	       (!r->redirects && c->writes && c->idle_s != FACT_UNKNOWN && c->idle_s <= 1);
 }
 
-/* True for an exporter or another redoubt: they poll every second and never write. */
-static bool is_monitoring_tool(const struct client_entry *c)
-{
-	return c->is_in_handshake && c->idle_s != FACT_UNKNOWN && c->idle_s <= 1;
-}
-
 static bool stays(const struct reconnects *r, const struct reconnects_group *g,
 		  const struct client_entry *c)
 {
@@ -266,6 +268,11 @@ static bool is_group_settled(const struct reconnects *r, const struct reconnects
 	return g->reconnected >= g->waited ||
 	       (g->reconnected > 0 &&
 		now_ms - last_seen_ms(g, g->first_ms, now_ms) > RECONNECTS_WITHIN_MS);
+}
+
+bool reconnects_may_return(const struct reconnects *r)
+{
+	return !r->redirects && (r->applications > 0 || r->had_writes);
 }
 
 bool reconnects_is_over(const struct reconnects *r, int64_t now_ms)

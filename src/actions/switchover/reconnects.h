@@ -91,6 +91,8 @@ struct reconnects {
 	size_t poll_count;
 	/* group_count: used slots of `groups`. left_out: number of clients that did not fit. */
 	size_t group_count, left_out;
+	/* Connections at the old master during the pause, without monitoring tools. */
+	size_t applications;
 	struct reconnects_group groups[RECONNECTS_GROUPS];
 };
 
@@ -114,6 +116,8 @@ void reconnects_record_new_master(struct reconnects *r, const struct client_list
 void reconnects_record_old_master(struct reconnects *r, const struct client_list_reply *c,
 				  int64_t now_ms);
 
+/* True if a client may return to the old master: one was connected, or it received writes. */
+bool reconnects_may_return(const struct reconnects *r);
 /* True when all waiting clients have reconnected, or the time limit has passed. */
 bool reconnects_is_over(const struct reconnects *r, int64_t now_ms);
 /* Returns the group that reconnected last, or NULL if none has. */

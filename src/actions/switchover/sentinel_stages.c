@@ -10,6 +10,7 @@
 #define HOLD_MS    (SENTINEL_DEMOTION_MS + 5000)
 #define CLEANUP_MS 15000
 #define ARM_MS     2000
+#define RELINK_MS  3000
 
 /* --- before writes are paused --------------------------------------------------------------------
  */
@@ -300,12 +301,24 @@ static void end_aborted(struct action *a, const struct model *m)
 		   rollback_pause_note(a, note), unrestored);
 }
 
+/* The result counts the full resyncs, which shows once the replicas have connected. */
+static bool waits_for_links(struct action *a, int64_t now_ms)
+{
+	const struct steps *r = a->switchover->steps;
+
+	if (r->full_syncs != FACT_UNKNOWN || now_ms - r->since_ms > RELINK_MS)
+		return false;
+	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for the replicas to connect");
+	return true;
+}
+
 static void wait_for_cleanup(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if ((!sentinel_switchover_is_restored(s) && now_ms - s->run.since_ms <= CLEANUP_MS) ||
-	    (s->run.why[0] == '\0' && !client_impact_is_over(a, now_ms)))
+	    (s->run.why[0] == '\0' &&
+	     (client_impact_waits(a, now_ms) || waits_for_links(a, now_ms))))
 		return;
 	if (s->run.why[0] == '\0')
 		steps_done(&s->run, SWITCH_DONE, now_ms);

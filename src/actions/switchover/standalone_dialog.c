@@ -419,7 +419,7 @@ void standalone_switchover_follow(struct action *a, const struct model *m, int64
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
 			       (double)(now_ms - t->run.paused_ms) / 1000.);
 	client_impact_describe(a, m);
-	if (t->run.step != STANDALONE_END || !client_impact_is_over(a, now_ms))
+	if (t->run.step != STANDALONE_END || client_impact_waits(a, now_ms))
 		return;
 	describe_reconnect_advice(a, m);
 	end(a, m);

@@ -476,9 +476,34 @@ static void thousands_of_clients_are_truncated_in_the_summary(void **state)
 	free(r);
 }
 
+static bool may_return(const char *client, bool had_writes)
+{
+	static struct reconnects r;
+	struct listing l = listing_from(1);
+
+	reconnects_begin(&r, PAUSED, false);
+	r.had_writes = had_writes;
+	add(&l, client != NULL, WEB, client);
+	feed(&r, reconnects_record_paused, CLOSED, &l);
+	buf_free(&l.text);
+	return reconnects_may_return(&r);
+}
+
+/* An application with a connection for each request shows only in the master's writes. */
+static void old_master_is_watched_only_if_it_had_clients(void **state)
+{
+	(void)state;
+	assert_true(may_return(HELD, false));
+	assert_true(may_return(IDLE, false));
+	assert_true(may_return(NULL, true));
+	assert_false(may_return(NULL, false));
+	assert_false(may_return("age=60 idle=0 flags=N cmd=info", false));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(old_master_is_watched_only_if_it_had_clients),
 	    cmocka_unit_test(wait_ends_when_the_last_client_reconnects),
 	    cmocka_unit_test(idle_pool_connections_do_not_extend_the_wait),
 	    cmocka_unit_test(smaller_pool_counts_as_reconnected),
