@@ -287,13 +287,24 @@ static bool is_settled(const struct app *app)
 	       prober_settled(app->prober) && journal_scan_settled(app->journals);
 }
 
+static void report_first_poll(struct app *app, struct wait w)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	if (!wait_notice_is_due(app, w))
+		return;
+	const struct node *n = model_node(app->model, watch_unsettled_id(app->watch));
+	wait_notice(app, w, "waiting for the first replies%s%s", n != NULL ? " of " : "",
+		    n != NULL ? endpoint_format(&n->addr, addr) : "");
+}
+
 void app_settle(struct app *app)
 {
-	int64_t deadline = clock_mono_ms() + ONCE_DEADLINES * app->options->timeout_ms;
+	const struct wait w = wait_begin(ONCE_DEADLINES * app->options->timeout_ms);
 	if (app->replay != NULL)
 		return;
-	while (!app->quitting && !is_settled(app) &&
-	       (clock_mono_ms() < deadline || watch_looks_at_load(app->watch)))
+	while (!app->quitting && !is_settled(app) && (!wait_is_over(w) || watch_looks_at_load(app->watch))) {
+		report_first_poll(app, w);
 		ev_run(app->loop, EVRUN_ONCE);
+	}
 	journal_scan_tick(app->journals);
 }

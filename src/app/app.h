@@ -17,6 +17,7 @@
 #include "io/poll/watch.h"
 #include "output/output.h"
 #include "app/output/service_errors.h"
+#include "app/output/wait_notice.h"
 
 struct detached_demotions;
 struct drain;
@@ -121,6 +122,7 @@ struct app {
 	struct report_save *report_save; /* on its way to its file; NULL none */
 	bool losses_said;              /* that the reader of --events is too slow */
 	struct service_errors errors;
+	struct wait_notices wait_notices;
 	int exit_status;
 	int signal_number;             /* of the signal that ended it; 0 none */
 	int stop_requests;             /* SIGINT and SIGTERM; any number of hangups counts as one */

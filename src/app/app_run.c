@@ -431,6 +431,7 @@ static void app_stop(struct app *app)
 	replay_free(app->replay);
 	logfile_close(app->log, 1000, &losses);
 	output_losses("--log", &losses);
+	wait_notices_close(&app->wait_notices);
 	ev_loop_destroy(app->loop);
 }
 

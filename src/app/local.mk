@@ -118,6 +118,7 @@ libapp_a_SOURCES += \
 
 libapp_a_SOURCES += \
 	src/app/output/service_errors.c src/app/output/service_errors.h \
+	src/app/output/wait_notice.c src/app/output/wait_notice.h \
 	src/app/output/logfile.c src/app/output/logfile.h
 
 libapp_a_SOURCES += \

@@ -30,9 +30,10 @@ static bool stop_all(struct app *app)
 void app_actions_finish(struct app *app)
 {
 	struct pollfd err = {.fd = STDERR_FILENO, .events = POLLOUT};
+	const struct wait w = wait_begin(0);
 	app->is_finishing = true;
 	while (app->stop_requests < 2 && stop_all(app))
-		ev_run(app->loop, EVRUN_ONCE);
+		wait_turn(app, w, "waiting until each switchover is finished or rolled back");
 	app->is_finishing = false;
 	/* Only now, and only to a terminal that reads: the write must hold up neither a switchover nor the log. */
 	if (app->last_outcomes.len > 0 && poll(&err, 1, 0) > 0)

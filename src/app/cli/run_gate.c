@@ -6,6 +6,7 @@
 #include "app/maintenance/gate_nodes.h"
 #include "app/net/name_lookups.h"
 #include "base/clock.h"
+#include "analysis/cluster/node_listing.h"
 #include "analysis/maintenance/staleness.h"
 #include "io/poll/schedule.h"
 #include "app/recording/replay.h"
@@ -14,6 +15,7 @@
 #define FAST_POLL_NODES_MAX 100
 /* Limits the total lines of CLUSTER NODES (one per node) that are requested at a time. */
 #define LIST_LINES_MAX 20000
+#define LISTS_MAX      200 /* of any length */
 #define WAIT_MIN_MS    5000
 #define WAIT_POLLS     12
 
@@ -37,52 +39,115 @@ static void wake(struct ev_loop *loop, ev_timer *timer, int events)
 	(void)loop, (void)timer, (void)events;
 }
 
-static bool all_answered(const struct model *m, int64_t since_ms)
+/* Returns a reachable node that has not replied since that time, or NULL. */
+static const struct node *find_unanswered(const struct model *m, int64_t since_ms)
 {
 	FOR_EACH_MODEL_NODE(n, m)
 		if (node_answers(n) && n->info_at_ms < since_ms)
-			return false;
-	return true;
+			return n;
+	return NULL;
 }
 
-/* Runs the event loop for `ms`. Unless polled_ms is 0, returns as soon as all reachable nodes have
- * replied since then. */
-static void run_loop_for(struct app *app, int64_t ms, int64_t polled_ms)
+/* Runs the loop once if `ms` is not positive. */
+static void run_loop_for(struct app *app, int64_t ms)
 {
 	ev_timer timer;
 
 	ev_now_update(app->loop);
 	ev_timer_init(&timer, wake, (double)ms / 1000, 0);
 	ev_timer_start(app->loop, &timer);
-	while (!app->quitting && ev_is_active(&timer) &&
-	       !(polled_ms != 0 && all_answered(app->model, polled_ms)))
+	while (!app->quitting && ev_is_active(&timer))
 		ev_run(app->loop, EVRUN_ONCE);
 	ev_timer_stop(app->loop, &timer);
 }
 
-void gate_poll_again(struct app *app)
+static void poll_all(struct app *app)
 {
-	run_loop_for(app, pause_ms(app), 0);
-	int64_t polled_ms = clock_mono_ms();
+	char addr[ENDPOINT_TEXT_BYTES];
+	const struct node *n;
+	/* A node that hangs counts as down after one time-out. */
+	const struct wait w = wait_begin(2 * app->options->timeout_ms);
 
 	watch_poll_now(app->watch);
-	/* A node that hangs counts as down after one time-out. */
-	run_loop_for(app, 2 * app->options->timeout_ms, polled_ms);
+	while (!app->quitting && !wait_is_over(w) &&
+	       (n = find_unanswered(app->model, w.since_ms))) {
+		wait_notice(app, w, "waiting for a reply of %s", endpoint_format(&n->addr, addr));
+		ev_run(app->loop, EVRUN_ONCE);
+	}
 	app_tick(app, clock_mono_ms(), clock_wall_ms());
+}
+
+void gate_poll_again(struct app *app)
+{
+	run_loop_for(app, pause_ms(app));
+	poll_all(app);
+}
+
+/* The CLUSTER NODES requests that are sent together. */
+struct list_batch {
+	uint32_t ids[LISTS_MAX];
+	size_t count;
+};
+
+/* Requests the lists that must confirm n, from as many nodes as one batch allows. */
+static struct list_batch request_node_lists(struct app *app, const struct node *n)
+{
+	const struct deployment *d = n ? model_deployment(app->model, n->deployment_id) : NULL;
+	struct list_batch b = {.count = 0};
+	const struct node *by;
+	size_t cursor = 0;
+
+	if (!app->watch || !d || d->kind != KIND_CLUSTER || !node_answers(n))
+		return b;
+	while (b.count < LISTS_MAX && b.count * d->member_count < LIST_LINES_MAX &&
+	       (by = model_next_member(app->model, d->id, &cursor)))
+		if (rejoin_needs_cluster_nodes(app->model, by, n) &&
+		    watch_ask_list(app->watch, by->id))
+			b.ids[b.count++] = by->id;
+	return b;
 }
 
 void gate_request_node_lists(struct app *app, const struct node *n)
 {
-	const struct deployment *d = model_deployment(app->model, n->deployment_id);
-	const struct node *by;
-	size_t cursor = 0, lines = 0;
+	request_node_lists(app, n);
+}
 
-	if (!app->watch || !d || d->kind != KIND_CLUSTER || !node_answers(n))
-		return;
-	while (lines < LIST_LINES_MAX && (by = model_next_member(app->model, d->id, &cursor)))
-		if (rejoin_needs_cluster_nodes(app->model, by, n) &&
-		    watch_ask_list(app->watch, by->id))
-			lines += d->member_count;
+static bool is_answered(const struct model *m, const struct list_batch *b, int64_t sent_ms)
+{
+	for (size_t i = 0; i < b->count; i++) {
+		const struct node *by = model_node(m, b->ids[i]);
+
+		if (by && cluster_node_responds(by) && by->member->self_ms < sent_ms)
+			return false;
+	}
+	return true;
+}
+
+static bool all_confirm(const struct model *m, const struct list_batch *b, const struct node *n)
+{
+	for (size_t i = 0; n && i < b->count; i++) {
+		const struct node *by = model_node(m, b->ids[i]);
+
+		if (by && rejoin_needs_cluster_nodes(m, by, n))
+			return false;
+	}
+	return n != NULL;
+}
+
+void gate_read_node_lists(struct app *app, uint32_t node_id)
+{
+	const struct wait all = wait_begin(0);
+	struct list_batch b;
+
+	do {
+		const struct wait replies = wait_begin(app->options->timeout_ms);
+
+		b = request_node_lists(app, model_node(app->model, node_id));
+		while (!app->quitting && !wait_is_over(replies) &&
+		       !is_answered(app->model, &b, replies.since_ms))
+			wait_turn(app, all, "waiting for CLUSTER NODES of each node");
+	} while (!app->quitting && b.count > 0 &&
+		 all_confirm(app->model, &b, model_node(app->model, node_id)));
 }
 
 const struct stop_reason *gate_transient_reason(struct app *app, const struct stop_verdict *v)
@@ -100,8 +165,8 @@ const struct stop_reason *gate_transient_reason(struct app *app, const struct st
 	return first;
 }
 
-/* Returns true if another poll may prove a node ready. */
-static bool request_missing_replies(struct app *app)
+/* Returns a node that another poll may prove ready, or NULL. Sets what it lacks. */
+static const struct node *find_unproved(const struct app *app, enum rejoin_wait *lacks)
 {
 	const struct rejoin_goal any = {.since_wall_ms = 0};
 	/* With a goal, even a large cluster needs CLUSTER NODES from every node. */
@@ -110,29 +175,41 @@ static bool request_missing_replies(struct app *app)
 	FOR_EACH_MODEL_NODE(n, app->model) {
 		struct rejoin r;
 
+		*lacks = WAIT_ANSWER;
 		if (node_needs_poll(app->model, n, model_now_ms(app->model)))
-			return true;
+			return n;
 		rejoin_of(app->model, n, goal, &r);
-		if (r.state != REJOIN_UNPROVED || r.wait == WAIT_LOGIN || r.wait == WAIT_ACCESS)
-			continue;
-		gate_request_node_lists(app, n);
-		return true;
+		*lacks = r.wait;
+		if (r.state == REJOIN_UNPROVED && r.wait != WAIT_LOGIN && r.wait != WAIT_ACCESS)
+			return n;
 	}
-	return false;
+	return NULL;
 }
 
 void gate_poll(struct app *app)
 {
+	char addr[ENDPOINT_TEXT_BYTES];
+	enum rejoin_wait lacks;
+
 	if (!app->watch)
 		return;
 	watch_want_settings(app->watch, 0);
 	app_settle(app);
-	int64_t until_ms = clock_mono_ms() + gate_wait_limit_ms(app);
+	const struct wait w = wait_begin(gate_wait_limit_ms(app));
+	const struct node *n = find_unproved(app, &lacks);
 
 	/* Polls at least once more, because the write rate needs two samples. */
-	do
-		gate_poll_again(app);
-	while (!app->quitting && clock_mono_ms() < until_ms && request_missing_replies(app));
+	do {
+		int64_t poll_ms = clock_mono_ms() + pause_ms(app);
+
+		if (n)
+			wait_notice(app, w, "waiting for the replies that show whether %s is ready",
+				    endpoint_format(&n->addr, addr));
+		if (n && lacks == WAIT_CLUSTER_NODES)
+			gate_read_node_lists(app, n->id);
+		run_loop_for(app, poll_ms - clock_mono_ms());
+		poll_all(app);
+	} while (!app->quitting && !wait_is_over(w) && (n = find_unproved(app, &lacks)));
 }
 
 void gate_find_nodes(struct app *app, const char *names, struct gate_nodes *nodes)

@@ -22,8 +22,11 @@ void gate_find_nodes(struct app *app, const char *names, struct gate_nodes *node
 /* Waits for one interval, polls every node, and returns when the nodes that are up have replied. */
 void gate_poll_again(struct app *app);
 /* Requests CLUSTER NODES now, ahead of the schedule, from the nodes that do not yet list n as
- * connected. */
+ * connected. In a large cluster, one call covers only a batch of them. */
 void gate_request_node_lists(struct app *app, const struct node *n);
+/* Runs the event loop, and requests one batch after another, until all nodes have confirmed that
+ * node or one has not. So each server gets at most one request. */
+void gate_read_node_lists(struct app *app, uint32_t node_id);
 /* Returns the most serious temporary reason why the server must not be stopped yet, or NULL if
  * there is none. Also requests the replies that the verdict v still lacks. */
 const struct stop_reason *gate_transient_reason(struct app *app, const struct stop_verdict *v);

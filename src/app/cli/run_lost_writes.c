@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "app/app.h"
+#include "app/output/wait_notice.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -169,20 +170,29 @@ static void handle_signals(struct control_session *c)
 static int run_request(const struct options *o, int fd, const char *request)
 {
 	int64_t timeout_ms = o->timeout_ms > 0 ? o->timeout_ms : LIST_TIMEOUT_MS;
-	int64_t deadline_ms = !o->give_back ? clock_mono_ms() + timeout_ms : INT64_MAX;
+	struct wait w = wait_begin(o->give_back ? 0 : timeout_ms);
+	struct wait_notices notices = {.out = NULL};
 	struct control_session c = {.options = o, .fd = fd};
 	struct pollfd waiting = {.fd = fd, .events = POLLIN};
 
 	dprintf(fd, "%s", request); /* a failure shows when the reply is read */
 	while (!c.is_over) {
+		bool was_confirmed = c.confirmed;
+
+		wait_notices_add(&notices, w,
+				 c.confirmed ? "waiting until the writes are given back"
+					     : "waiting for the reply of a running redoubt");
 		if (poll(&waiting, 1, POLL_MS) > 0)
 			receive(&c);
+		if (c.confirmed && !was_confirmed)
+			w = wait_begin(0);
 		if (!c.is_over)
 			handle_signals(&c);
-		if (!c.is_over && clock_mono_ms() >= deadline_ms)
+		if (!c.is_over && wait_is_over(w))
 			finish_session(
 			    &c, print_result(o, EXIT_UNKNOWN, "a running redoubt does not answer"));
 	}
+	wait_notices_close(&notices);
 	mem_wipe_free(c.in.data, c.in.cap);
 	close(fd);
 	return c.status;

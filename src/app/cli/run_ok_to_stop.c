@@ -2,13 +2,10 @@
  * temporary. */
 #include "app/cli/run_gate.h"
 
-#include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "app/net/ambiguity.h"
 #include "analysis/maintenance/host.h"
-#include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "app/maintenance/gate_nodes.h"
@@ -66,7 +63,7 @@ static int print_verdict(struct app *app, const struct gate_nodes *nodes,
 
 int run_ok_to_stop(struct app *app)
 {
-	int64_t until_ms = clock_mono_ms() + app->options->within_ms;
+	const struct wait within = wait_begin(app->options->within_ms);
 	struct gate_nodes nodes = {.count = 0};
 	struct rejoin_goal goal;
 	const struct stop_reason *transient;
@@ -78,13 +75,9 @@ int run_ok_to_stop(struct app *app)
 
 	gate_poll(app);
 	check_nodes(app, to, &nodes, v);
-	/* Prints the reason for waiting once, and only to a terminal. */
-	for (bool print_reason = isatty(STDERR_FILENO);
-	     !app->quitting && clock_mono_ms() < until_ms &&
-	     (transient = gate_transient_reason(app, v));
-	     print_reason = false) {
-		if (print_reason)
-			fprintf(stderr, "redoubt: waiting: %s\n", transient->text);
+	while (!app->quitting && within.limit_ms != 0 && !wait_is_over(within) &&
+	       (transient = gate_transient_reason(app, v))) {
+		wait_notice(app, within, "waiting: %s", transient->text);
 		watch_want_settings(app->watch, 0);
 		gate_poll_again(app);
 		check_nodes(app, to, &nodes, v);

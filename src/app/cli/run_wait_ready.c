@@ -40,8 +40,6 @@ static void check_node(struct ready_wait *w, const struct node *n)
 	/* A wrong version is final if the process has started during this wait. */
 	if (r.wait == WAIT_VERSION && rejoin_started_after(m, n, w->began_wall_ms + 1000))
 		r.state = REJOIN_STUCK;
-	if (r.wait == WAIT_CLUSTER_NODES)
-		gate_request_node_lists(w->app, n);
 	if (r.state > w->worst.state) {
 		w->node = n;
 		w->worst = r;
@@ -122,17 +120,33 @@ static bool progress_is_due(const struct ready_wait *w)
 	       clock_mono_ms() - w->printed_ms >= PROGRESS_MS;
 }
 
-static int wait_until(struct ready_wait *w, int64_t until_ms)
+static void report_wait(struct ready_wait *w, struct wait within)
+{
+	char addr[ENDPOINT_TEXT_BYTES], why[REJOIN_TEXT_BYTES];
+
+	if (w->node)
+		wait_notice(w->app, within, "waiting: %s %s", endpoint_format(&w->node->addr, addr),
+			    rejoin_text(w->app->model, w->node, &w->goal, &w->worst, why));
+	else if (w->worst.state == REJOIN_READY)
+		wait_notice(w->app, within, "waiting for a second poll that shows all nodes ready");
+	else
+		wait_notice(w->app, within, "waiting until the nodes are found");
+}
+
+static int wait_until(struct ready_wait *w, struct wait within)
 {
 	app_settle(w->app);
 	while (!w->app->quitting) {
 		check_nodes(w);
-		enum waiting_outcome outcome = outcome_of(w, clock_mono_ms() >= until_ms);
+		enum waiting_outcome outcome = outcome_of(w, wait_is_over(within));
 
 		if (outcome != WAITING_CONTINUES)
 			return print_status(w, outcome);
 		if (progress_is_due(w) && print_status(w, outcome) != 0)
 			return EXIT_OUTPUT;
+		report_wait(w, within);
+		if (w->node && w->worst.wait == WAIT_CLUSTER_NODES)
+			gate_read_node_lists(w->app, w->node->id);
 		gate_poll_again(w->app);
 	}
 	return 128 + w->app->signal_number;
@@ -146,7 +160,7 @@ int run_wait_ready(struct app *app)
 
 	if (!gate_parse_goal(app->options, &w.goal))
 		return EXIT_USAGE;
-	int status = wait_until(&w, clock_mono_ms() + within_ms);
+	int status = wait_until(&w, wait_begin(within_ms));
 
 	gate_nodes_free(&w.nodes);
 	return status;

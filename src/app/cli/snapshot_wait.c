@@ -23,6 +23,24 @@ static void poll_suspects(struct app *app, int64_t now_ms)
 				watch_poll_node(app->watch, n->id);
 }
 
+static void report_wait(struct app *app, struct wait w)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!wait_notice_is_due(app, w))
+		return;
+	FOR_EACH_MODEL_NODE(n, app->model) {
+		const char *what = node_answers(n) ? suspicion_indication(app->model, n) : NULL;
+
+		if (what) {
+			wait_notice(app, w, "waiting for more polls, to see whether %s %s",
+				    endpoint_format(&n->addr, addr), what);
+			return;
+		}
+	}
+	wait_notice(app, w, "waiting for more polls, to see whether a fault lasts");
+}
+
 static void on_timer(struct ev_loop *loop, ev_timer *timer, int events)
 {
 	(void)loop, (void)timer, (void)events;
@@ -49,7 +67,8 @@ static void settle(struct app *app)
 
 void snapshot_wait(struct app *app)
 {
-	int64_t deadline_ms = clock_mono_ms() + SUSPICION_MAX_MS, checked_ms;
+	const struct wait w = wait_begin(SUSPICION_MAX_MS);
+	int64_t checked_ms;
 
 	if (app->replay)
 		return;
@@ -63,9 +82,10 @@ void snapshot_wait(struct app *app)
 		/* In a large deployment, the checks get at most a quarter of the time. */
 		int64_t pause_ms = 3 * (clock_mono_ms() - checked_ms);
 
+		report_wait(app, w);
 		poll_suspects(app, clock_mono_ms());
 		run_for(app, pause_ms > RECHECK_MS ? pause_ms : RECHECK_MS);
 		checked_ms = clock_mono_ms();
-	} while (!app->quitting && checked_ms < deadline_ms && is_undecided(app->model));
+	} while (!app->quitting && !wait_is_over(w) && is_undecided(app->model));
 	settle(app);
 }

@@ -193,7 +193,9 @@ void app_logs_tick(struct app_logs *l)
 
 void app_logs_wait(struct app_logs *l)
 {
+	const struct wait w = wait_begin(0);
+
 	for (app_logs_tick(l); l && !l->app->quitting && (l->fetch || is_discovering(l));
 	     app_logs_tick(l))
-		ev_run(l->app->loop, EVRUN_ONCE);
+		wait_turn(l->app, w, "waiting for the servers' logs");
 }

@@ -235,13 +235,13 @@ void name_lookups_await(struct app *app, const char *typed)
 	    !may_be_host_name(typed))
 		return;
 	struct name_lookups *l = app->name_lookups = create(app);
-	int64_t until_ms = clock_mono_ms() + AWAIT_MAX_MS;
+	const struct wait w = wait_begin(AWAIT_MAX_MS);
 
 	l->result_ms = clock_mono_ms();
 	on_scan(app->loop, &l->scan, 0);
-	while (!app->quitting && !is_idle(l) && clock_mono_ms() < until_ms &&
+	while (!app->quitting && !is_idle(l) && !wait_is_over(w) &&
 	       clock_mono_ms() - l->result_ms < STALL_MS)
-		ev_run(app->loop, EVRUN_ONCE);
+		wait_turn(app, w, "waiting for the reverse lookups of the servers' addresses");
 	on_scan(app->loop, &l->scan, 0);
 }
 

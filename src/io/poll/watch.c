@@ -508,16 +508,21 @@ static bool entry_settled(const struct entry *e)
 	return ((e->asked & needed) & ~e->done) == 0;
 }
 
-bool watch_settled(const struct watch *w)
+uint32_t watch_unsettled_id(const struct watch *w)
 {
-	if (w->nodes_dirty || w->groups_now)
-		return false;
 	for (size_t i = 0; i < w->entry_count; i++) {
 		const struct node *n = model_node(w->config.model, w->entries[i]->id);
 
 		if (!entry_settled(w->entries[i]) || (n && open_slots_need_initial_poll(w->config.model, n)))
-			return false;
+			return w->entries[i]->id;
 	}
+	return 0;
+}
+
+bool watch_settled(const struct watch *w)
+{
+	if (w->nodes_dirty || w->groups_now || watch_unsettled_id(w) != 0)
+		return false;
 	FOR_EACH_DEPLOYMENT(d, w->config.model)
 		for (size_t i = 0; d->kind == KIND_SENTINEL && i < d->group_count; i++)
 			if (!watch_group_is_known(w, d->groups[i]))

@@ -84,7 +84,7 @@ bool watch_ask_reply(struct watch *w, uint32_t node_id, const struct buf *comman
 bool watch_has_spare_request(struct watch *w, uint32_t node_id, unsigned reserve);
 /* Reads that node's CLIENT LIST, which may be empty, with clients of every kind. Free with client_list_done either way. */
 bool watch_read_clients(const struct watch *w, uint32_t node_id, const struct reply *reply, struct client_list_reply *out);
-#define WATCH_ROLES_MAX 8
+#define WATCH_ROLES_MAX 16
 struct watch_roles {
 	uint32_t group_id, sentinel_id; /* sentinel_id 0: none */
 };
@@ -123,6 +123,8 @@ size_t watch_login(const struct watch *w, uint32_t node_id);
 /* --once: true when every known node was asked everything that the snapshot needs and has answered
  * or failed, and nothing new turned up. */
 bool watch_settled(const struct watch *w);
+/* Returns a node whose replies watch_settled still waits for, or 0. */
+uint32_t watch_unsettled_id(const struct watch *w);
 /* --once: a master may be slow, and some more seconds will tell. */
 bool watch_looks_at_load(const struct watch *w);
 /* Sends INFO to one node now, unless a reply is pending. */

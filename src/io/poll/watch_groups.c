@@ -9,6 +9,8 @@
 #include "model/warm.h"
 
 #define SCAN_EVERY_MS 20
+/* A restart check needs the lists of every Sentinel. For this many masters, they cost a Sentinel a few ms. */
+#define GATE_MASTERS_MAX 64
 
 static const uint64_t watch_group_questions =
     QUESTION_BIT(ASK_SENTINEL_REPLICAS) | QUESTION_BIT(ASK_SENTINEL_SENTINELS) | QUESTION_BIT(ASK_SENTINEL_CKQUORUM);
@@ -73,8 +75,10 @@ static struct first_words *find_first(struct group_entry *ge, uint32_t sentinel_
 static bool is_asked_whole(const struct watch *w, const struct group *g)
 {
 	const struct deployment *d = model_deployment(w->config.model, g->deployment_id);
+	bool plans_restarts = clock_mono_ms() < w->settings_until_ms;
 
-	return d && g->view_count <= FIRST_SENTINELS_MAX && d->group_count <= FIRST_MASTERS_MAX;
+	return d && g->view_count <= FIRST_SENTINELS_MAX &&
+	       d->group_count <= (plans_restarts ? GATE_MASTERS_MAX : FIRST_MASTERS_MAX);
 }
 
 static bool watches(const struct group *g, uint32_t sentinel_id)

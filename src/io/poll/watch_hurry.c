@@ -143,7 +143,7 @@ static bool ask_roles_of(struct watch *w, const struct watch_roles *of)
 	struct entry *sentinel = watch_find_up(w, of->sentinel_id);
 
 	if (g && sentinel && w->lists_due && watch_entry_mode(sentinel) == MODE_SENTINEL &&
-	    has_room(sentinel, ASK_SENTINEL_REPLICAS, POLL_MOVE_PIPELINED / 2))
+	    has_room(sentinel, ASK_SENTINEL_REPLICAS, w->roles_count * POLL_MOVE_PIPELINED / 2))
 		watch_ask(sentinel, ASK_SENTINEL_REPLICAS, g);
 	for (size_t i = 0; g && i < g->member_count; i++) {
 		struct entry *e = watch_find_up(w, g->member_ids[i]);
