@@ -1,6 +1,6 @@
 # `make check` leaves them out unless TESTS names them. The soak and the torture are run manually.
 # Those that take 30 s or more start first, the longest at the front.
-LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults same_word probe kubernetes_plugin drain actions \
+LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults same_word probe kubernetes_plugin drain drain_overlap waits actions \
 	screen applications compatibility faults kept reconcile partition containers kept_prefetch alerts reshard history \
 	days switchover_operator give_back_differential members drill comeback config_files deployments coordinated \
 	kept_after_removal migration late kept_limits doctor record plan_actions add_members doctor_rules demo plain scripts switchover agreement nearby \

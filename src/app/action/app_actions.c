@@ -135,7 +135,7 @@ void app_actions_follow(struct app *app)
 		app_action_keep_safeguards(app, slot);
 		app_action_inform_guard(slot);
 		if (app->run != NULL)
-			run_print_progress(app->run, slot->action);
+			run_print_progress(app->run, slot);
 		app_action_follow_pause(app, slot->action);
 		if (action_is_over(slot->action) && !slot->open && !slot->action->has_paused)
 			retire(app, slot);

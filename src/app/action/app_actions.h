@@ -10,7 +10,7 @@
 #include "actions/failover/pending_demotion.h"
 #include "actions/switchover/switchover.h"
 
-#define APP_ACTIONS_MAX 8
+#define APP_ACTIONS_MAX 16
 
 struct app;
 
@@ -46,6 +46,11 @@ struct app_action {
 	} keeping;              /* app_keeping.h */
 	struct sent_rewrite rewrites[APP_REWRITES_MAX];
 	size_t rewrite_count;
+	struct {
+		bool has_start;
+		char name[ENDPOINT_TEXT_BYTES];
+		size_t steps;
+	} printed;              /* by run_print_progress */
 	bool is_reported;       /* the operator has seen its result */
 	uint32_t inquirer_id;   /* the action's id when it sent the pending inquiry, which a rebuilt dialog drops; 0: none */
 };

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions/failover/failover.h"
 #include "actions/failover/mode_table.h"
 #include "analysis/maintenance/host.h"
 #include "app/cli/run_find.h"
@@ -149,12 +150,8 @@ static void print_start(struct run *r, const struct action *a)
 {
 	const struct sheet *s = &a->sheet;
 	const char *mode = a->failover.offered_count > 0 ? a->failover.mode->name : NULL;
-	const struct group *g = model_group(r->app->model, a->on.group_id);
 	char text[sizeof(s->command) + sizeof(s->target) + 64];
 
-	r->deployment_id = a->on.deployment_id;
-	if (r->several)
-		text_format(r->subject, sizeof(r->subject), "%s", g ? g->name : a->subject);
 	text_format(text, sizeof(text), "%s%s%s%s, to %s", mode ? "mode: " : "", mode ? mode : "",
 		    mode ? "; sending " : "", s->command, s->target);
 	run_print(r,
@@ -162,42 +159,75 @@ static void print_start(struct run *r, const struct action *a)
 		  a->old_master_id, text);
 }
 
-void run_print_progress(struct run *r, const struct action *a)
+void run_print_progress(struct run *r, struct app_action *slot)
 {
-	/* A finished action may still be open after the next action has started. */
-	if (!a->kind->changes || a->stage == ACTION_NONE || a->id < r->action_id)
+	const struct action *a = slot->action;
+	const struct group *g = model_group(r->app->model, a->on.group_id);
+	/* A rescue demotes the empty master during the failover. Only its start is printed. */
+	size_t steps = a->kind == &action_demote ? 0 : a->step_count;
+
+	if (!a->kind->changes || a->stage == ACTION_NONE ||
+	    (slot->printed.has_start && slot->printed.steps >= steps))
 		return;
-	/* A rescue demotes the empty master during the failover. Only the failover determines the
-	 * exit status. */
-	if (a->kind == &action_demote) {
-		if (a->id != r->demote_id)
-			print_start(r, a);
-		r->demote_id = a->id;
-		return;
-	}
-	if (a->id != r->action_id) {
-		r->action_id = a->id;
-		r->steps = 0;
+	/* Outside Sentinel, a group's name changes with its master. */
+	if (!slot->printed.has_start)
+		text_format(slot->printed.name, sizeof(slot->printed.name), "%s",
+			    g ? g->name : a->subject);
+	r->deployment_id = a->on.deployment_id;
+	if (r->several)
+		text_format(r->subject, sizeof(r->subject), "%s", slot->printed.name);
+	if (!slot->printed.has_start)
 		print_start(r, a);
-	}
-	for (; r->steps < a->step_count; r->steps++)
+	slot->printed.has_start = true;
+	for (; slot->printed.steps < steps; slot->printed.steps++)
 		add_line(r,
 			 (struct run_line){.event = RUN_STEP,
-					   .mono_ms = a->steps[r->steps].at_ms,
-					   .detail = a->steps[r->steps].words},
+					   .mono_ms = a->steps[slot->printed.steps].at_ms,
+					   .detail = a->steps[slot->printed.steps].words},
 			 0);
-	if (a->kind != &action_failover && a->kind != &action_repair)
-		return;
-	r->stage = a->stage;
-	r->failed_preflight = a->failed_preflight;
-	r->new_master_id = a->new_master_id;
 }
 
-int run_status(const struct run *r)
+struct wait run_wait_of(const struct action *a)
 {
-	if (r->failed_preflight)
-		return EXIT_REFUSED;
-	return run_status_of(r->stage, r->new_master_id != 0);
+	int64_t step_ms = a->step_count > 0 ? a->steps[a->step_count - 1].at_ms : 0;
+
+	return (struct wait){.since_ms = step_ms > a->sent_ms ? step_ms : a->sent_ms};
+}
+
+const char *run_wait_text(const struct run *r, const struct action *a,
+			  char out[static SENTENCE_BYTES])
+{
+	struct sheet_summary summary = {0};
+
+	/* In the other phases, the dialog's text is precise. */
+	if (a->kind == &action_failover && !a->suspended && !action_is_held(a) &&
+	    !switchover_is_preparing(a))
+		failover_summarize(a, r->app->model, clock_mono_ms(), &summary);
+	for (size_t i = 0; i < summary.step_count; i++) {
+		if (summary.steps[i].is_done)
+			continue;
+		text_format(out, SENTENCE_BYTES, "%s: %s", summary.steps[i].text, a->sheet.outcome);
+		return out;
+	}
+	return a->sheet.outcome;
+}
+
+void run_follow(struct run *r, struct action *a)
+{
+	char text[SENTENCE_BYTES];
+
+	while (!action_is_over(a) && run_should_continue(r, a)) {
+		if (wait_notice_is_due(r->app, run_wait_of(a)))
+			wait_notice(r->app, run_wait_of(a), "%s", run_wait_text(r, a, text));
+		ev_run(r->app->loop, EVRUN_ONCE);
+	}
+	run_print_progress(r, app_action_slot(r->app, a->id));
+	run_print_to_do(r, a->unverified, &a->restart);
+}
+
+int run_status(const struct action *a)
+{
+	return a->failed_preflight ? EXIT_REFUSED : run_status_of(a->stage, a->new_master_id != 0);
 }
 
 int run_status_of(enum action_stage stage, bool has_moved)
@@ -228,12 +258,12 @@ static bool settings_are_pending(const struct model *m)
 }
 
 /* The choice of replica may depend on settings that are requested after the first INFO. */
-static void wait_for_settings(const struct app *app)
+static void wait_for_settings(struct app *app)
 {
-	int64_t until_ms = clock_mono_ms() + SETTINGS_TIMEOUTS * app->options->timeout_ms;
+	const struct wait w = wait_begin(SETTINGS_TIMEOUTS * app->options->timeout_ms);
 
-	while (!app->quitting && clock_mono_ms() < until_ms && settings_are_pending(app->model))
-		ev_run(app->loop, EVRUN_ONCE);
+	while (!app->quitting && !wait_is_over(w) && settings_are_pending(app->model))
+		wait_turn(app, w, "waiting for the replicas' settings");
 }
 
 /* Host names are looked up only for a name that means nothing without them. */

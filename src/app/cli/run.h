@@ -17,14 +17,6 @@ struct run {
 	 * covers several. */
 	char subject[ENDPOINT_TEXT_BYTES];
 	bool several;
-	/* Id of the last action that was sent. `stage` and `new_master_id` are the result of the
-	 * last failover or repair. */
-	uint32_t action_id;
-	enum action_stage stage;
-	bool failed_preflight;
-	uint32_t new_master_id;
-	uint32_t demote_id; /* action id of the last demotion that was printed */
-	size_t steps;       /* number of the action's steps printed so far */
 	int signals; /* Number of requests to stop (SIGINT, SIGTERM, SIGHUP) received so far. */
 };
 
@@ -52,9 +44,16 @@ void run_catch_signals(struct run *r);
  * loop. Returns false if the program must exit now. */
 bool run_should_continue(struct run *r, struct action *a);
 /* Prints an action's new steps. The app calls this whenever an action may have advanced. */
-void run_print_progress(struct run *r, const struct action *a);
-/* Returns the exit status for the last action, once it has ended. */
-int run_status(const struct run *r);
+void run_print_progress(struct run *r, struct app_action *slot);
+/* Returns the time since a running action's last step. */
+struct wait run_wait_of(const struct action *a);
+/* Returns what a running action waits for. The text may be in `out`. */
+const char *run_wait_text(const struct run *r, const struct action *a,
+			  char out[static SENTENCE_BYTES]);
+/* Runs the event loop until the action is over, or the program must exit. */
+void run_follow(struct run *r, struct action *a);
+/* Returns the exit status for a failover or repair that has ended. */
+int run_status(const struct action *a);
 int run_status_of(enum action_stage stage, bool has_moved);
 
 #endif

@@ -1,8 +1,11 @@
 /* --drain: switches over all masters of a host, using src/app/maintenance/drain.c. */
 #include "app/cli/run_commands.h"
 
+#include <stdlib.h>
+
 #include "analysis/endpoint/describe.h"
 #include "base/clock.h"
+#include "base/mem.h"
 #include "base/text.h"
 #include "app/cli/run.h"
 #include "app/cli/run_gate.h"
@@ -40,68 +43,110 @@ static const char *failure_prefix(const struct drain_switchover *switchover)
 	return text_starts_with(switchover->text, "not finished") ? "" : "not finished: ";
 }
 
-/* Prints the newly finished switchovers, which finish in the order of the plan. */
-static void print_ended(struct run *r, const struct drain *d, size_t *printed)
+static void print_ended(struct run *r, const struct drain_switchover *switchover)
 {
-	for (; *printed < d->count; (*printed)++) {
-		const struct drain_switchover *switchover = &d->moves[*printed];
+	if (switchover->stage == MOVE_DONE)
+		print_switchover(r, switchover, RUN_MOVED, "", switchover->text);
+	else if (switchover->stage == MOVE_FAILED)
+		print_switchover(r, switchover, RUN_WARNING, failure_prefix(switchover),
+				 switchover->text);
+	else if (switchover->stage == MOVE_SKIPPED)
+		print_switchover(r, switchover, RUN_WARNING, "not tried", "");
+	run_print_to_do(r, switchover->warning, &switchover->restart);
+}
 
-		if (switchover->stage == MOVE_WAITS || switchover->stage == MOVE_RUNS)
-			return;
-		if (switchover->stage == MOVE_DONE)
-			print_switchover(r, switchover, RUN_MOVED, "", switchover->text);
-		else if (switchover->stage == MOVE_FAILED)
-			print_switchover(r, switchover, RUN_WARNING, failure_prefix(switchover),
-					 switchover->text);
-		else if (switchover->stage == MOVE_SKIPPED)
-			print_switchover(r, switchover, RUN_WARNING, "not tried", "");
-		run_print_to_do(r, switchover->warning, &switchover->restart);
+enum printed { PRINTED_NOTHING, PRINTED_ENDPOINT_WAIT, PRINTED_END };
+
+/* `printed` has an element for each switchover, because they may end in any order. */
+static void print_changes(struct run *r, const struct drain *d, enum printed *printed)
+{
+	for (size_t i = 0; i < d->count; i++) {
+		const struct drain_switchover *s = &d->moves[i];
+
+		if (s->awaits_endpoint && printed[i] == PRINTED_NOTHING) {
+			printed[i] = PRINTED_ENDPOINT_WAIT;
+			print_switchover(r, s, RUN_STEP, "", ENDPOINT_WAIT_TEXT);
+		}
+		if (s->stage != MOVE_WAITS && s->stage != MOVE_RUNS && printed[i] != PRINTED_END) {
+			printed[i] = PRINTED_END;
+			print_ended(r, s);
+		}
 	}
 }
 
-static struct action *running_action(const struct drain *d)
+static struct wait wait_of(const struct drain_switchover *s)
 {
+	if (s->action && s->action->stage != ACTION_NONE)
+		return run_wait_of(s->action);
+	return (struct wait){.since_ms = s->moved_ms ? s->moved_ms
+					 : s->action ? s->began_ms
+						     : s->due_ms};
+}
+
+static const char *wait_text(const struct run *r, const struct drain_switchover *s,
+			     char out[static SENTENCE_BYTES])
+{
+	if (s->awaits_endpoint)
+		return ENDPOINT_WAIT_TEXT;
+	if (!s->action)
+		return "waiting for a poll of its nodes";
+	if (s->action->stage == ACTION_NONE)
+		return "waiting for the permission checks";
+	return run_wait_text(r, s->action, out);
+}
+
+/* Reports the drain's progress, and the switchover that has waited longest. */
+static void report_wait(struct run *r, const struct drain *d)
+{
+	const struct drain_switchover *longest = NULL;
+	char text[SENTENCE_BYTES];
+
+	for (const struct drain_switchover *s = d->moves; s < d->moves + d->count; s++) {
+		bool waits = s->stage == MOVE_RUNS || (s->stage == MOVE_WAITS && s->due_ms != 0);
+
+		if (waits && (!longest || wait_of(s).since_ms < wait_of(longest).since_ms))
+			longest = s;
+	}
+	if (longest && wait_notice_is_due(r->app, wait_of(longest)))
+		wait_notice(r->app, wait_of(longest), "%zu of %zu moved, %zu in progress; %s: %s",
+			    d->done, d->movable, drain_count_stage(d, MOVE_RUNS), longest->name,
+			    wait_text(r, longest, text));
+}
+
+/* Acts on a signal. Returns false if the program must exit now. */
+static bool stop_drain(struct run *r, const struct drain *d)
+{
+	bool continues = false;
+
+	drain_stop(r->app);
+	app_actions_follow(r->app);
 	for (size_t i = 0; i < d->count; i++)
-		if (d->moves[i].stage == MOVE_RUNS)
-			return d->moves[i].action;
-	return NULL;
+		if (d->moves[i].action)
+			continues |= run_should_continue(r, d->moves[i].action);
+	/* Lets the drain end if its switchovers were rolled back. */
+	app_actions_follow(r->app);
+	return continues && drain_is_moving(r->app);
 }
 
 static void wait_for_drain(struct run *r, const struct drain *d)
 {
-	struct action *now;
-	size_t printed = 0, announced = SIZE_MAX;
+	enum printed *printed = mem_alloc(d->count * sizeof(*printed));
 
-	while (drain_is_moving(r->app)) {
-		if (r->signals > 0) {
-			drain_stop(r->app);
-			app_actions_follow(r->app);
-		}
-		if (!drain_is_moving(r->app))
-			break;
-		now = running_action(d);
-		if (!run_should_continue(r, now)) {
-			/* Lets the drain end if its switchover was rolled back. */
-			if (now && action_is_over(now))
-				app_actions_follow(r->app);
-			break;
-		}
+	while (drain_is_moving(r->app) && (r->signals == 0 || stop_drain(r, d))) {
+		report_wait(r, d);
 		ev_run(r->app->loop, EVRUN_ONCE);
-		print_ended(r, d, &printed);
-		if (printed < d->count && d->moves[printed].awaits_endpoint &&
-		    announced != printed) {
-			announced = printed;
-			run_print(r, RUN_STEP, 0, ENDPOINT_WAIT_TEXT);
-		}
+		print_changes(r, d, printed);
 	}
-	print_ended(r, d, &printed);
+	print_changes(r, d, printed);
+	free(printed);
 }
 
 /* Checks the host like --ok-to-stop. After a complete drain, waits up to SETTLE_MS for temporary
  * obstacles to clear, and for resyncs that advance. */
 static void check_reboot(struct run *r, const struct drain *d)
 {
-	int64_t since_ms = clock_mono_ms();
+	const struct wait w = wait_begin(0);
+	int64_t since_ms = w.since_ms;
 	const struct stop_reason *why;
 
 	if (r->signals == 0)
@@ -112,26 +157,38 @@ static void check_reboot(struct run *r, const struct drain *d)
 	       (why = gate_transient_reason(r->app, &d->verdict.stop))) {
 		since_ms = node_free_since(r->app->model, model_node(r->app->model, why->other_id),
 					   since_ms);
+		wait_notice(r->app, w, "waiting until the host can be rebooted: %s", why->text);
 		gate_poll_again(r->app);
 		drain_check_host_now(r->app);
 	}
+}
+
+/* Returns the switchover whose result decides the exit status; NULL if none was sent. */
+static const struct drain_switchover *find_worst(const struct drain *d)
+{
+	const struct drain_switchover *worst = NULL;
+
+	for (const struct drain_switchover *s = d->moves; s < d->moves + d->count; s++)
+		if (s->was_sent && (!worst || worst->status == 0 || s->status == EXIT_UNKNOWN))
+			worst = s;
+	return worst;
 }
 
 static int status_of(const struct run *r, const struct drain *d)
 {
 	bool can_reboot =
 	    d->verdict.counts.masters == 0 && d->verdict.stop.answer <= STOP_LESS_SAFE;
-	int last = run_status(r); /* status of the last switchover */
+	const struct drain_switchover *worst = find_worst(d);
 
 	if (drain_is_moving(r->app))
 		return 128 + r->app->signal_number;
 	if (d->done == d->count && d->state != DRAIN_FAILED && can_reboot)
 		return 0;
-	if (r->stage == ACTION_NONE)
+	if (!worst)
 		return drain_would_be_worse(d) ? EXIT_WORSE : EXIT_REFUSED;
-	if (last == EXIT_UNKNOWN)
-		return last;
-	return d->done > 0 || last == 0 ? EXIT_PARTLY : last;
+	if (worst->status == EXIT_UNKNOWN)
+		return EXIT_UNKNOWN;
+	return d->done > 0 || worst->status == 0 ? EXIT_PARTLY : worst->status;
 }
 
 static int print_result(struct run *r, const struct drain *d)

@@ -15,12 +15,9 @@ static int send_and_follow(struct run *r, struct action *a)
 	app_action_send(r->app, a);
 	if (a->stage == ACTION_NONE)
 		return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
-	while (!action_is_over(a) && run_should_continue(r, a))
-		ev_run(r->app->loop, EVRUN_ONCE);
-	run_print_progress(r, a);
-	run_print_to_do(r, a->unverified, &a->restart);
+	run_follow(r, a);
 	if (action_is_over(a))
-		return run_end(r, run_status(r), 0, a->outcome);
+		return run_end(r, run_status(a), 0, a->outcome);
 	return run_end(r, 128 + r->app->signal_number, 0, "redoubt-guard goes on with it");
 }
 

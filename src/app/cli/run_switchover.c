@@ -16,12 +16,12 @@
 /* In standalone replication, waits until the replicas' replies show whether the master is down. */
 static void wait_for_replicas(struct run *r, const struct action_context *on)
 {
-	const struct app *app = r->app;
+	struct app *app = r->app;
 	const struct deployment *d = model_deployment(app->model, on->deployment_id);
-	int64_t until_ms = clock_mono_ms() + REPLICAS_TIMEOUTS * app->options->timeout_ms;
+	const struct wait w = wait_begin(REPLICAS_TIMEOUTS * app->options->timeout_ms);
 	bool first = true;
 
-	while (d && d->kind == KIND_REPLICATION && !app->quitting && clock_mono_ms() < until_ms) {
+	while (d && d->kind == KIND_REPLICATION && !app->quitting && !wait_is_over(w)) {
 		const struct group *g = model_group(app->model, on->group_id);
 		struct promotion_plan plan = {.unsure = false};
 
@@ -32,26 +32,28 @@ static void wait_for_replicas(struct run *r, const struct action_context *on)
 		if (first)
 			watch_poll_now(app->watch);
 		first = false;
-		ev_run(app->loop, EVRUN_ONCE);
+		wait_turn(app, w, "waiting until the replicas show whether the master is down");
 	}
 }
 
 /* Waits until the history is imported: it has the endpoints' delay in the last switchover. */
 static void wait_for_history(struct run *r, const struct action_context *on)
 {
-	int64_t until_ms = clock_mono_ms() + HISTORY_WAIT_MS;
+	const struct wait w = wait_begin(HISTORY_WAIT_MS);
 	const struct deployment *d;
 
-	while (r->app->looked_ms != 0 && !r->app->quitting && clock_mono_ms() < until_ms &&
+	while (r->app->looked_ms != 0 && !r->app->quitting && !wait_is_over(w) &&
 	       (d = model_deployment(r->app->model, on->deployment_id)) && !d->past_told)
-		ev_run(r->app->loop, EVRUN_ONCE);
+		wait_turn(r->app, w, "waiting for the history to load");
 }
 
 /* Waits for the dialog's ACL checks. Each of those requests has its own timeout. */
 static void wait_for_permission(struct run *r, const struct action *a)
 {
+	const struct wait w = wait_begin(0);
+
 	while (!r->app->quitting && a->may.state == MAY_ASKED)
-		ev_run(r->app->loop, EVRUN_ONCE);
+		wait_turn(r->app, w, "waiting for the permission checks");
 }
 
 /* False if --to names a replica that the action would not promote. */
@@ -72,9 +74,11 @@ static bool needs_consent(const struct run *r, const struct action *a)
 
 static int end_blocked(struct run *r, struct action *a)
 {
+	const struct wait w = wait_begin(0);
+
 	preflight_find_rival(r->app, a);
 	while (!r->app->quitting && app_action_slot(r->app, a->id)->seeks_rival)
-		ev_run(r->app->loop, EVRUN_ONCE);
+		wait_turn(r->app, w, "waiting for CLIENT LIST, to find other operators");
 	return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
 }
 
@@ -118,20 +122,20 @@ static int prepare(struct run *r, struct action *a)
 static void wait_for_endpoints(struct run *r, const struct action *a)
 {
 	const struct model *m = r->app->model;
-	int64_t until_ms = clock_mono_ms() + group_endpoint_wait_ms(model_group(m, a->on.group_id));
+	const struct wait w = wait_begin(group_endpoint_wait_ms(model_group(m, a->on.group_id)));
 	const struct client_endpoint *e;
 	char text[SENTENCE_BYTES];
 
 	for (bool first = true;
 	     (e = group_pending_endpoint(m, model_group(m, a->on.group_id), a->new_master_id));
 	     first = false) {
-		if (r->signals > 0 || clock_mono_ms() >= until_ms) {
+		if (r->signals > 0 || wait_is_over(w)) {
 			run_print(r, RUN_WARNING, 0, client_endpoint_sentence(m, e, text));
 			return;
 		}
 		if (first)
 			run_print(r, RUN_STEP, 0, ENDPOINT_WAIT_TEXT);
-		ev_run(r->app->loop, EVRUN_ONCE);
+		wait_turn(r->app, w, ENDPOINT_WAIT_TEXT);
 	}
 	for (size_t cursor = 0;
 	     (e = group_next_endpoint(m, model_group(m, a->on.group_id), &cursor));)
@@ -146,23 +150,20 @@ static int send_and_follow(struct run *r, struct action *a)
 	app_action_send(r->app, a);
 	if (a->stage == ACTION_NONE)
 		return end_blocked(r, a);
-	while (!action_is_over(a) && run_should_continue(r, a))
-		ev_run(r->app->loop, EVRUN_ONCE);
-	run_print_progress(r, a);
-	run_print_to_do(r, a->unverified, &a->restart);
+	run_follow(r, a);
 	/* The model may be one poll behind the verification. */
-	for (int64_t until_ms = clock_mono_ms() + 2 * r->app->interval_ms;
+	for (struct wait w = wait_begin(2 * r->app->interval_ms);
 	     r->signals == 0 && action_leaves_outage(a, r->app->model, clock_mono_ms(), text);) {
-		if (clock_mono_ms() > until_ms) {
+		if (wait_is_over(w)) {
 			run_print(r, RUN_WARNING, 0, text);
 			break;
 		}
-		ev_run(r->app->loop, EVRUN_ONCE);
+		wait_turn(r->app, w, "waiting for a poll that shows that clients can write");
 	}
 	if (a->stage == ACTION_VERIFIED && a->new_master_id != 0)
 		wait_for_endpoints(r, a);
 	if (action_is_over(a))
-		return run_end(r, run_status(r), a->new_master_id, a->outcome);
+		return run_end(r, run_status(a), a->new_master_id, a->outcome);
 	text_format(text, sizeof(text), "it continues without redoubt: %s", a->sheet.outcome);
 	return run_end(r, 128 + r->app->signal_number, a->new_master_id, text);
 }

@@ -1,16 +1,35 @@
-/* Runs a drain's switchovers one at a time, and monitors the host until it is back. */
+/* Runs a drain's switchovers, and monitors the host until it is back.
+ *
+ * Each switchover is an ordinary failover action, with its own checks, lock, fence, journal and
+ * guard. The drain only decides when it starts, in the order of the plan:
+ *
+ * - A switchover runs alone, unless the next rule applies. A cluster's elections never overlap,
+ *   because a master votes once in an epoch.
+ * - Under Sentinel, a switchover spends most of its time waiting for the Sentinel's next poll. Once
+ *   one has succeeded alone, up to OVERLAP_MAX run together. A master with a client endpoint still
+ *   runs alone, because its clients cannot write until the endpoint follows.
+ * - While a switchover is rolled back, or a moved master's replica is in a full resync, the drain
+ *   holds: no switchover is opened, and none that is open pauses writes. The hold ends with that
+ *   switchover, whose verification waits for a resync as long as it advances.
+ * - After a failure or a stop, no switchover is opened, and the overlapping ones that have not
+ *   paused writes are cancelled. Those that have are finished. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/switchover/steps.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "app/cli/run.h"
 #include "app/cli/run_gate.h"
 #include "app/maintenance/drain_private.h"
 #include "analysis/endpoint/describe.h"
 #include "analysis/maintenance/staleness.h"
+#include "model/replication/full_resync.h"
 
+/* Leaves some of the app's slots to the operator. */
+#define OVERLAP_MAX            (APP_ACTIONS_MAX - 4)
 #define HOST_CHECK_INTERVAL_MS 1000
 /* Server settings are polled for the reboot verdict until this long after a drain is planned or
  * ends. */
@@ -122,6 +141,8 @@ static void handle_failover_result(struct app *app, struct drain *d,
 	if (a->stage != ACTION_VERIFIED && a->new_master_id != 0 && here == d->is_return)
 		count_move(d, switchover);
 	switchover->restart = a->restart;
+	switchover->was_sent = true;
+	switchover->status = run_status(a);
 	text_format(switchover->text, sizeof(switchover->text), "%s", a->outcome);
 	if (a->stage != ACTION_VERIFIED)
 		fail_switchover(app, switchover, a->outcome);
@@ -162,6 +183,13 @@ static void wait_for_endpoints(struct app *app, struct drain *d,
 	finish_switchover(d, switchover);
 }
 
+static void skip_switchover(struct app *app, struct drain_switchover *switchover)
+{
+	switchover->stage = MOVE_SKIPPED;
+	switchover->text[0] = '\0';
+	close_action(app, switchover);
+}
+
 static void advance_switchover(struct app *app, struct drain *d,
 			       struct drain_switchover *switchover)
 {
@@ -172,6 +200,11 @@ static void advance_switchover(struct app *app, struct drain *d,
 	}
 	if (!action_is_over(a)) {
 		text_format(switchover->text, sizeof(switchover->text), "%s", a->sheet.outcome);
+		return;
+	}
+	d->stopping |= a->sheet.is_cancelled; /* also if the operator has cancelled it */
+	if (a->sheet.is_cancelled && a->stage == ACTION_FAILED && a->unverified[0] == '\0') {
+		skip_switchover(app, switchover);
 		return;
 	}
 
@@ -267,20 +300,118 @@ static struct drain_switchover *find_by_stage(struct drain *d, enum drain_stage 
 	return NULL;
 }
 
+size_t drain_count_stage(const struct drain *d, enum drain_stage stage)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < d->count; i++)
+		count += d->moves[i].stage == stage;
+	return count;
+}
+
+static bool is_under_sentinel(const struct model *m, const struct drain_switchover *switchover)
+{
+	const struct deployment *d = model_deployment(m, switchover->deployment_id);
+	return d && d->kind == KIND_SENTINEL;
+}
+
+static bool may_overlap(const struct model *m, const struct drain *d,
+			const struct drain_switchover *next)
+{
+	const struct group *g = model_group(m, next->group_id);
+	size_t cursor = 0;
+	if (!g || !is_under_sentinel(m, next) || group_next_endpoint(m, g, &cursor))
+		return false;
+	for (const struct drain_switchover *s = d->moves; s < next; s++)
+		if (s->stage == MOVE_DONE && s->was_sent && is_under_sentinel(m, s))
+			return true;
+	return false;
+}
+
+static void start_next(struct app *app, struct drain *d)
+{
+	struct drain_switchover *next = find_by_stage(d, MOVE_WAITS);
+	const struct drain_switchover *running = find_by_stage(d, MOVE_RUNS);
+	if (!next || d->hold[0] != '\0' || drain_count_stage(d, MOVE_RUNS) >= OVERLAP_MAX)
+		return;
+	next->overlaps = may_overlap(app->model, d, next);
+	if (!running || (running->overlaps && next->overlaps))
+		start_switchover(app, d, next);
+}
+
+/* Without a new master, a recovery means that contact was lost. */
+static bool is_aborted(const struct action *a)
+{
+	bool recovers = a->suspended && !switchover_is_preparing(a) && a->new_master_id == 0;
+	return switchover_is_sentinel(a) && (a->switchover->steps->why[0] != '\0' || recovers);
+}
+
+static const struct node *find_resync(const struct model *m, const struct action *a)
+{
+	if (a->new_master_id == 0)
+		return NULL;
+	FOR_EACH_MEMBER(n, m, model_group(m, a->on.group_id))
+		if (full_resync_is_running(m, n))
+			return n;
+	return NULL;
+}
+
+static void update_hold(const struct model *m, struct drain *d)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	d->hold[0] = '\0';
+	for (const struct drain_switchover *s = d->moves; s < d->moves + d->count; s++) {
+		const struct node *syncing = s->action ? find_resync(m, s->action) : NULL;
+		if (syncing)
+			text_format(d->hold, sizeof(d->hold),
+				    "waiting for the full resync of %s; writes continue",
+				    endpoint_format(&syncing->addr, addr));
+		else if (s->action && is_aborted(s->action))
+			text_format(d->hold, sizeof(d->hold),
+				    "waiting until the switchover of %s is rolled back", s->name);
+	}
+}
+
+const char *drain_hold_reason(const struct app *app, const struct action *a)
+{
+	const struct drain *d = app->drain;
+	for (size_t i = 0; d && d->hold[0] != '\0' && i < d->count; i++)
+		if (d->moves[i].action == a)
+			return d->hold;
+	return NULL;
+}
+
+static void cancel_waiting(struct app *app, struct drain *d)
+{
+	for (struct drain_switchover *s = d->moves; s < d->moves + d->count; s++) {
+		if (!s->action || !s->overlaps)
+			continue;
+		if (s->action->stage == ACTION_NONE)
+			skip_switchover(app, s);
+		else if (switchover_is_preparing(s->action))
+			app_action_cancel(app, s->action);
+	}
+}
+
 static void advance_plan(struct app *app, struct drain *d)
 {
-	struct drain_switchover *now = find_by_stage(d, MOVE_RUNS),
-				*next = find_by_stage(d, MOVE_WAITS);
-	if (now && now->awaits_endpoint)
-		wait_for_endpoints(app, d, now);
-	else if (now)
-		advance_switchover(app, d, now);
-	else if (!next || d->stopping)
-		finish_drain(app, d, next ? DRAIN_STOPPED : DRAIN_DONE);
+	for (struct drain_switchover *s = d->moves; s < d->moves + d->count; s++) {
+		if (s->awaits_endpoint)
+			wait_for_endpoints(app, d, s);
+		else if (s->stage == MOVE_RUNS)
+			advance_switchover(app, d, s);
+	}
+	update_hold(app->model, d);
+	if (d->stopping || find_by_stage(d, MOVE_FAILED))
+		cancel_waiting(app, d);
 	else
-		start_switchover(app, d, now = next);
-	if (now && now->stage == MOVE_FAILED)
+		start_next(app, d);
+	if (find_by_stage(d, MOVE_RUNS))
+		return;
+	bool is_complete = !find_by_stage(d, MOVE_WAITS) && !find_by_stage(d, MOVE_SKIPPED);
+	if (find_by_stage(d, MOVE_FAILED))
 		finish_drain(app, d, DRAIN_FAILED);
+	else if (is_complete || d->stopping)
+		finish_drain(app, d, is_complete ? DRAIN_DONE : DRAIN_STOPPED);
 }
 
 bool drain_start(struct app *app)

@@ -1,5 +1,6 @@
-/* Drains a host: switches each of its masters over to a replica on another host, one at a time,
- * with the graceful mode of the failover action. Can move the masters back later. Needs no screen.
+/* Drains a host: switches each of its masters over to a replica on another host, with the graceful
+ * mode of the failover action. Can move the masters back later. Needs no screen. drain.c has the
+ * rules for switchovers that overlap.
  *
  *   d = drain_open(app, host, why, sizeof(why));   makes the plan; sends nothing
  *   drain_start(app);                              after the operator has confirmed
@@ -19,7 +20,7 @@ enum drain_state {
 	DRAIN_PLANNED,
 	DRAIN_MOVING,
 	DRAIN_DONE,    /* every movable master was moved */
-	DRAIN_STOPPED, /* the operator stopped it after the running switchover */
+	DRAIN_STOPPED, /* the operator stopped it after the running switchovers */
 	DRAIN_FAILED,  /* a switchover failed, and the drain ended there */
 };
 
@@ -54,6 +55,10 @@ struct drain_switchover {
 	int64_t due_ms;
 	int64_t began_ms, moved_ms, ended_ms;
 	bool awaits_endpoint; /* the master has moved, but a client endpoint has not followed yet */
+	bool overlaps;        /* others may run beside it */
+	/* The failover's result as an exit status (config/options.h); valid if it was sent. */
+	bool was_sent;
+	int status;
 	/* The running failover; owned by the app. */
 	struct action *action;
 	/* Status for the operator: why the switchover is blocked, its progress, or its outcome. */
@@ -76,6 +81,8 @@ struct drain {
 	bool is_return;
 	enum drain_state state;
 	bool stopping;
+	/* Why no switchover may pause writes now, or "". */
+	char hold[SENTENCE_BYTES];
 	enum rewrite_choice files_choice;
 	struct drain_switchover *moves;
 	size_t count, movable, done;
@@ -111,7 +118,10 @@ bool drain_start(struct app *app);
 /* True if masters remain on the host, and each of them only because a switchover would harm
  * clients: they would lose keys, or could not write to the new master. */
 bool drain_would_be_worse(const struct drain *d);
-/* Stops the drain after the running switchover. */
+/* Returns why action `a` must not pause writes yet, if it belongs to the drain; else NULL. */
+const char *drain_hold_reason(const struct app *app, const struct action *a);
+size_t drain_count_stage(const struct drain *d, enum drain_stage stage);
+/* Stops the drain. Cancels the overlapping switchovers that still wait, and finishes the others. */
 void drain_stop(struct app *app);
 bool drain_is_moving(const struct app *app);
 void drain_advance(struct app *app);

@@ -156,7 +156,7 @@ static void describe_plan(struct sheet *s, const struct drain *d)
 	text_format(s->confirm, sizeof(s->confirm), "%s", d->host);
 	s->confirm_what = "the host";
 	summary_set(&s->summary, SUMMARY_ACTION, HEALTH_OK, "%zu graceful switchover%s", d->movable,
-		    d->movable == 1 ? "" : "s, one at a time");
+		    d->movable == 1 ? "" : "s; the first runs alone");
 	summary_set(&s->summary, SUMMARY_LOSS, HEALTH_OK, "none");
 	summary_set(&s->summary, SUMMARY_CLIENTS, HEALTH_OK,
 		    "writes pause briefly at each master; clients reconnect");
@@ -164,17 +164,15 @@ static void describe_plan(struct sheet *s, const struct drain *d)
 
 static void describe_progress(struct sheet *s, const struct drain *d)
 {
-	size_t at = 0;
-	for (size_t i = 0; i < d->count; i++)
-		at += d->moves[i].stage != MOVE_WAITS && d->moves[i].stage != MOVE_BLOCKED;
+	size_t running = drain_count_stage(d, MOVE_RUNS);
 	summary_add_step(&s->summary, "Choose the replicas", true);
 	summary_add_step(&s->summary, "Switch over each master", false);
 	if (!d->is_return)
 		summary_add_step(&s->summary, "Check that the host may stop", false);
-	set_outcome(s, SHEET_SENT, "Switching over master %zu of %zu%s", at, d->movable,
-		    d->stopping ? ", then it stops" : "");
+	set_outcome(s, SHEET_SENT, "%zu of %zu moved, %zu in progress%s", d->done, d->movable,
+		    running, d->stopping ? ", then it stops" : "");
 	if (!d->stopping)
-		s->keys = "s: stop after this one";
+		s->keys = running > 1 ? "s: stop those that still wait" : "s: stop after this one";
 }
 
 /* The failover dialog's doubts about the new master. None of them blocks the switchover. */

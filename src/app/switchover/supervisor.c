@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "model/replication/full_resync.h"
 #include "io/net/link_route.h"
+#include "app/maintenance/drain.h"
 #include "app/switchover/guard.h"
 #include "app/switchover/journal_scan.h"
 #include "app/switchover/recovery_run.h"
@@ -629,8 +630,14 @@ static bool apply_preflight(struct supervisor *s)
 {
 	const struct preflight_result *result = preflight_run_result(s->preflight);
 	struct action *a = s->action;
+	const char *hold = drain_hold_reason(s->app, a);
 
 	a->offered_cost = COST_NOT_OFFERED;
+	if (hold && result && result->verdict == PREFLIGHT_CLEAR) {
+		s->busy_ms = clock_mono_ms();
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", hold);
+		return false;
+	}
 	if (!result || result->verdict == PREFLIGHT_CLEAR)
 		return result != NULL;
 	if (result->verdict != PREFLIGHT_REFUSE) {
