@@ -142,6 +142,14 @@ bool client_impact_waits(struct action *a, int64_t now_ms)
 	return true;
 }
 
+bool client_impact_is_none(const struct action *a)
+{
+	const struct client_impact *impact = a->felt;
+
+	return impact != NULL && !impact->unknown && impact->closed_ms != 0 &&
+	       !reconnects_may_return(&impact->reconnects);
+}
+
 static const char *old_master_name(const struct client_impact *impact, const struct model *m,
 				   char addr[ENDPOINT_TEXT_BYTES])
 {

@@ -28,6 +28,8 @@ void client_impact_disconnected(struct action *a, int64_t now_ms);
 /* True until every client that had to wait has reconnected, or the measurement has ended. States
  * that wait in the action's dialog. */
 bool client_impact_waits(struct action *a, int64_t now_ms);
+/* True if the old master was seen without clients, so that nothing waits for them. */
+bool client_impact_is_none(const struct action *a);
 /* Sets *ms to how long client writes waited during the switchover, or to FACT_UNKNOWN. Returns
  * false if the length of the pause should be reported instead. */
 bool client_impact_wait_ms(const struct action *a, int64_t *ms);

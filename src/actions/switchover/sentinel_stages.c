@@ -301,12 +301,13 @@ static void end_aborted(struct action *a, const struct model *m)
 		   rollback_pause_note(a, note), unrestored);
 }
 
-/* The result counts the full resyncs, which shows once the replicas have connected. */
+/* The result counts the full resyncs. With clients, their wait leaves the time for that. */
 static bool waits_for_links(struct action *a, int64_t now_ms)
 {
 	const struct steps *r = a->switchover->steps;
 
-	if (r->full_syncs != FACT_UNKNOWN || now_ms - r->since_ms > RELINK_MS)
+	if (!client_impact_is_none(a) || r->full_syncs != FACT_UNKNOWN ||
+	    now_ms - r->since_ms > RELINK_MS)
 		return false;
 	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for the replicas to connect");
 	return true;
