@@ -1,4 +1,6 @@
 /* Owns the slots of the actions, and moves each action on, from its confirmation to its end. */
+#include <string.h>
+
 #include "actions/failover/failover.h"
 #include "actions/membership/accept_replicas.h"
 #include "app/action/app_actions_private.h"
@@ -113,11 +115,29 @@ static void retire(struct app *app, struct app_action *slot)
 		app_action_free_slot(slot);
 }
 
+/* Each Sentinel switchover gets 100 and more of these replies a second. If all followed each reply,
+ * a drain's work would grow with the square of their number. */
+static bool is_about_another_group(const struct model *m, const struct action *a,
+				   const struct observation *poll)
+{
+	if (poll == NULL || !switchover_is_sentinel(a))
+		return false;
+	if (poll->question == ASK_SENTINEL_REPLICAS)
+		return poll->arg != NULL && strcmp(poll->arg, a->subject) != 0;
+	const struct node *n = model_node(m, poll->node_id);
+	return n != NULL && n->group_id != 0 && n->group_id != a->on.group_id;
+}
+
 void app_actions_follow(struct app *app)
+{
+	app_actions_follow_poll(app, NULL);
+}
+
+void app_actions_follow_poll(struct app *app, const struct observation *poll)
 {
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		struct app_action *slot = &app->actions[i];
-		if (slot->action == NULL)
+		if (slot->action == NULL || is_about_another_group(app->model, slot->action, poll))
 			continue;
 		supervisor_watch_contact(slot->supervisor);
 		if (app_action_update_dialog(app, slot))
