@@ -94,7 +94,11 @@ static void add_verdict(struct sheet *s, const struct model *m, const struct gro
 	sheet_line_add(s, health, "", "Quorum reached: %s.", count);
 	if (!g || !failover.blocker)
 		return;
-	if (failover.is_missing || failover.outlook == FAILOVER_DELAYED)
+	/* A cluster may be meant to have no replicas, but that matters once a master is down. */
+	bool is_needed =
+	    failover.outlook == FAILOVER_IMPOSSIBLE && node_is_down(m, model_node(m, g->master_id));
+
+	if (failover.is_missing || is_needed || failover.outlook == FAILOVER_DELAYED)
 		sheet_line_add(s, HEALTH_WARNING, "", "No automatic failover of %s: %s.", g->name,
 			       failover.blocker->text);
 }
