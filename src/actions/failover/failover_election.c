@@ -160,7 +160,8 @@ static bool never_requested_votes(const struct node *n, int64_t linked_ms)
 static bool lists_as_replica(const struct model *m, const struct node *voter, const struct node *n,
 			     int64_t since_ms)
 {
-	return node_listing_of(m, voter, n) == LISTED_REACHED && voter->member->self_ms >= since_ms &&
+	return node_listing_of(m, voter, n) == LISTED_REACHED &&
+	       voter->member->self_ms >= since_ms &&
 	       !(voter->member->empty_masters & CLUSTER_NODE_BIT(n->id));
 }
 
