@@ -116,7 +116,7 @@ struct app {
 	struct control_socket *shared_socket;    /* where other users' dashboards ask a service; NULL: nowhere */
 	struct service_command *service_command; /* NULL unless this is a service that keeps writes */
 	struct peer_poller *peer_poller; /* other redoubts of the same user; NULL: nothing is kept */
-	ev_timer tick, settle;
+	ev_timer tick;
 	ev_signal on_int, on_term, on_hup;
 	ev_prepare flush;
 	struct report_save *report_save; /* on its way to its file; NULL none */

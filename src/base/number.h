@@ -42,6 +42,12 @@ static inline int64_t max_i64(int64_t a, int64_t b)
 	return a > b ? a : b;
 }
 
+/* How much a counter has grown. 0 if it was unknown before, or was reset. */
+static inline int64_t counter_increase(int64_t now, int64_t before)
+{
+	return before >= 0 && now > before ? now - before : 0;
+}
+
 /* For times of which 0 means unknown. */
 static inline void keep_earliest(int64_t *first_ms, int64_t ms)
 {

@@ -434,7 +434,7 @@ static json_t *headline_json(const struct model *m, const struct deployment *d, 
 {
 	struct headline h;
 	char text[2 * SENTENCE_BYTES];
-	headline_of(m, d, v, now_ms, false, &h);
+	headline_of(m, d, v, now_ms, &h);
 	headline_join(&h, true, text, sizeof(text));
 	return value_text(text);
 }

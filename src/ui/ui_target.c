@@ -83,7 +83,7 @@ static const struct group *advised_group(const struct ui *ui, uint32_t deploymen
 	if (!d)
 		return NULL;
 	health_deployment(m, d, now_ms, &v);
-	headline_of(m, d, &v, now_ms, false, &h);
+	headline_of(m, d, &v, now_ms, &h);
 	if (h.key != key && !earlier)
 		return NULL;
 	if (h.key == key && h.promotes)

@@ -237,9 +237,7 @@ static void check_census(const char *text, size_t size, bool is_list)
 		FUZZ_CLEAN(k->host);
 		FUZZ_CLEAN(k->name);
 		FUZZ_CLEAN(k->library);
-		FUZZ_CLEAN(k->version);
 		FUZZ_CLEAN(k->user);
-		FUZZ_CLEAN(k->flags);
 		FUZZ_CLEAN(k->command);
 		FUZZ_ASSERT(k->age_s >= 0 || k->age_s == FACT_UNKNOWN);
 		FUZZ_ASSERT(k->idle_s >= 0 || k->idle_s == FACT_UNKNOWN);

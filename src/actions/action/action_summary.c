@@ -34,7 +34,7 @@ static void next_step(const struct model *m, const struct group *g, enum denial 
 
 	if (why == DENIED_CLUSTER) {
 		health_deployment(m, d, now_ms, &verdict);
-		headline_of(m, d, &verdict, now_ms, false, &h);
+		headline_of(m, d, &verdict, now_ms, &h);
 	} else {
 		health_group(m, g, now_ms, &verdict);
 		headline_of_alert(m, d, &verdict, now_ms, &h);

@@ -367,7 +367,7 @@ static void format_resolution(const struct model *m, const struct alert *a, int6
 		health_ungrouped_node(m, n, now_ms, &v);
 	else
 		health_deployment(m, d, now_ms, &v);
-	headline_of(m, d, &v, now_ms, false, &h);
+	headline_of(m, d, &v, now_ms, &h);
 	alert_headline_text(&h, out->text);
 	headline_todo(&h, NULL, out->todo, sizeof(out->todo));
 }

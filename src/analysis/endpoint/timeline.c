@@ -8,7 +8,7 @@ static struct failover_record *latest_promotion(const struct model *m, const str
 	struct failover_record *f;
 
 	for (size_t age = 0; (f = failover_recent(m, age)); age++)
-		if (failover_is_of(m, f, g) && failover_replaced_ms(f) != 0 &&
+		if (failover_is_of(f, g) && failover_replaced_ms(f) != 0 &&
 		    !failover_lost_race(m, f))
 			return f->origin == FAILOVER_OBSERVED ? f : NULL;
 	return NULL;

@@ -545,7 +545,7 @@ static void add_present(const struct incident_scope *s, struct incident_facts *o
 	struct verdict v;
 
 	health_deployment(s->m, s->d, s->now_ms, &v);
-	headline_of(s->m, s->d, &v, s->now_ms, false, &h);
+	headline_of(s->m, s->d, &v, s->now_ms, &h);
 	name_down_servers(s, &h, out);
 	headline_join(&h, false, text, sizeof(text));
 	incident_fact_add(out, fact, "now %s%s%s", h.state, text[0] ? ", " : "", text);

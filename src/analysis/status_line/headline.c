@@ -292,12 +292,10 @@ static void build(struct headline_ctx *t, const struct verdict *v)
 }
 
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
-		 int64_t now_ms, bool is_status_line, struct headline *out)
+		 int64_t now_ms, struct headline *out)
 {
 	struct headline_ctx t = {.m = m, .d = d, .now_ms = now_ms, .h = out};
 
-	t.is_for_screen = is_status_line;
-	t.has_panes = is_status_line;
 	build(&t, verdict);
 }
 

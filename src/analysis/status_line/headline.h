@@ -61,13 +61,11 @@ struct headline {
 	char key_does[SENTENCE_BYTES]; /* such as "promote 6381" */
 };
 
-/*
- * Builds the headline of d. verdict must be the result of health_deployment at now_ms. With
- * is_status_line, servers have their short names, and no further facts follow the statement.
- */
+/* Builds the headline of d. verdict must be the result of health_deployment at now_ms. */
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
-		 int64_t now_ms, bool is_status_line, struct headline *out);
-/* Builds the status line. `risk` is a finding that is news (doctor_summary.h), or NULL. */
+		 int64_t now_ms, struct headline *out);
+/* Builds the status line, which has short names and no further facts. `risk` is a finding that is
+ * news (doctor_summary.h), or NULL. */
 void headline_of_screen(const struct model *m, const struct deployment *d,
 			const struct verdict *verdict, const struct finding *risk, int64_t now_ms,
 			struct headline *out);

@@ -1,5 +1,6 @@
 /* The poll schedule, as a table: what is asked of whom how often.
- * Cost grows linearly with the nodes: what is long is asked of one node in turn.
+ * Cost grows linearly with the nodes: what is long is asked of one node in turn. Other requests are sent only
+ * when a check or a screen needs them, by the watch_*.c of their subject.
  *
  * All questions to one node in one tick leave in one write. What is wrong is asked five times as often until 30 s after it
  * is well, within 500 extra requests a second. After each subscription the state is read in full, since Sentinels do not
@@ -23,8 +24,6 @@ enum poll_whom {
 	 * the master's name */
 	POLL_ONE_SENTINEL_PER_MASTER,
 	POLL_SENTINEL_ONCE,       /* once after each connect */
-	POLL_IN_DOUBT,            /* right after an INFO that leaves open whether clients are served */
-	POLL_AT_FAILOVER,         /* once, as soon as one is seen that somebody else started by hand */
 };
 
 struct poll {
@@ -32,7 +31,6 @@ struct poll {
 	enum poll_whom whom;
 	unsigned every;           /* intervals between two; 1: each interval */
 	bool hurry;               /* asked five times as often where something is wrong */
-	const char *why;
 };
 
 extern const struct poll polls[];

@@ -22,7 +22,6 @@ enum field {
 	FIELD_CMD,
 	FIELD_USER,
 	FIELD_LIBRARY,
-	FIELD_VERSION,
 	FIELD_ARGV,
 	FIELD_UNREAD,
 	FIELD_COMMANDS,
@@ -31,8 +30,8 @@ enum field {
 };
 
 static const char *const names[FIELDS] = {
-    "id",  "addr", "name",     "age",     "idle",     "flags", "sub",      "psub",       "ssub",
-    "cmd", "user", "lib-name", "lib-ver", "argv-mem", "omem",  "tot-cmds", "tot-net-out"};
+    "id",   "addr", "name", "age",      "idle",     "flags", "sub",      "psub",
+    "ssub", "cmd",  "user", "lib-name", "argv-mem", "omem",  "tot-cmds", "tot-net-out"};
 
 static bool is_one_of(struct span p, const char *const *words, size_t count)
 {
@@ -108,9 +107,7 @@ static void parse_client(struct client_entry *c, const struct node *server,
 	c->port = client_address_split(f[FIELD_ADDR].at, f[FIELD_ADDR].len, c->host);
 	text_clean(c->name, sizeof(c->name), f[FIELD_NAME].at, f[FIELD_NAME].len);
 	text_clean(c->library, sizeof(c->library), f[FIELD_LIBRARY].at, f[FIELD_LIBRARY].len);
-	text_clean(c->version, sizeof(c->version), f[FIELD_VERSION].at, f[FIELD_VERSION].len);
 	text_clean(c->user, sizeof(c->user), f[FIELD_USER].at, f[FIELD_USER].len);
-	text_clean(c->flags, sizeof(c->flags), f[FIELD_FLAGS].at, f[FIELD_FLAGS].len);
 	text_clean(c->command, sizeof(c->command), f[FIELD_CMD].at, f[FIELD_CMD].len);
 }
 
@@ -151,9 +148,6 @@ static void add_client(struct client_list_reply *out, size_t *cap, const struct 
 
 	if (id > out->newest_id)
 		out->newest_id = id;
-	out->replicas += kind == CLIENT_REPLICA;
-	out->sentinels += kind == CLIENT_SENTINEL;
-	out->redoubts += kind == CLIENT_REDOUBT;
 	if (!lists_all && !client_kind_may_be_closed(kind))
 		return;
 	if (out->count == CLIENT_LIST_ENTRIES_MAX) {

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/store.h"
@@ -458,27 +459,22 @@ static void record_errors(struct model *m, struct node *n, enum client_fault fau
 	r->count = r->count > 0 ? r->count : 1;
 }
 
-static int64_t growth(int64_t now, int64_t before)
-{
-	return before >= 0 && now > before ? now - before : 0;
-}
-
 /*
  * A replica sends PING before its password (replication.c:syncWithMaster), so each new link counts
  * as NOAUTH.
  */
 static int64_t new_links(const struct info_facts *f, const struct info_facts *before)
 {
-	return growth(f->sync_full, before->sync_full) +
-	       growth(f->sync_partial_ok, before->sync_partial_ok);
+	return counter_increase(f->sync_full, before->sync_full) +
+	       counter_increase(f->sync_partial_ok, before->sync_partial_ok);
 }
 
 static int64_t retry_errors(const struct info_facts *f, const struct info_facts *before)
 {
 	if (f->connections_received == FACT_UNKNOWN)
-		return growth(f->errors_noauth, before->errors_noauth);
+		return counter_increase(f->errors_noauth, before->errors_noauth);
 	return ERRORS_PER_RETRY *
-	       (1 + growth(f->connections_received, before->connections_received));
+	       (1 + counter_increase(f->connections_received, before->connections_received));
 }
 
 /* Estimates how many errors since the last INFO have another source than a failing client. */
@@ -492,18 +488,18 @@ static int64_t non_client_errors(const struct model *m, const struct node *n,
 		return n->denials.own_forbidden;
 	/* redis-cli -c gets one MOVED per connection, and follows the redirect. */
 	if (fault == FAULT_WRITES_TO_REPLICA && f->mode == MODE_CLUSTER)
-		return growth(f->connections_received, n->info.connections_received);
+		return counter_increase(f->connections_received, n->info.connections_received);
 	/* While writes have not resumed after an outage, handshake errors may be the reason. */
 	if (fault == FAULT_COMMAND_FAILS)
 		return g && g->comeback.awaits_write
 			   ? 0
-			   : HANDSHAKE_ERRORS_MAX *
-				 growth(f->connections_received, n->info.connections_received);
+			   : HANDSHAKE_ERRORS_MAX * counter_increase(f->connections_received,
+								     n->info.connections_received);
 	if (fault == FAULT_OUTPUT_LIMIT)
 		return new_links(f, &n->info) + count_disconnected_members(m, n) +
-		       growth(n->info.connected_slaves, f->connected_slaves);
+		       counter_increase(n->info.connected_slaves, f->connected_slaves);
 	if (fault == FAULT_NO_PASSWORD && refuses_a_sentinel(m, n))
-		return growth(f->errors_noauth, n->info.errors_noauth);
+		return counter_increase(f->errors_noauth, n->info.errors_noauth);
 	if (fault == FAULT_NO_PASSWORD)
 		count = has_retrying_replica(m, n, f) ? retry_errors(f, &n->info)
 						      : new_links(f, &n->info);
@@ -546,7 +542,7 @@ static int64_t new_errors(const struct model *m, const struct node *n, const str
 {
 	int64_t min_per_s = rule_of(&n->info, fault)->min_per_s;
 	int64_t added = rule_of(&n->info, fault)->verb
-			    ? growth(counter_of(f, fault), counter_of(&n->info, fault))
+			    ? counter_increase(counter_of(f, fault), counter_of(&n->info, fault))
 			    : 0;
 
 	if (added == 0 || has_other_cause(f, fault) ||
@@ -565,8 +561,8 @@ static void record_usual_errors(struct model *m, const struct node *n, const str
 	bool follows_outage =
 	    g && g->comeback.before > 0 && r->first_ms - g->comeback.ended_ms <= AFTER_OUTAGE_MS;
 	bool is_heavy = f->commands_processed != FACT_UNKNOWN &&
-			2 * growth(f->errors_err, n->info.errors_err) >=
-			    growth(f->commands_processed, n->info.commands_processed);
+			2 * counter_increase(f->errors_err, n->info.errors_err) >=
+			    counter_increase(f->commands_processed, n->info.commands_processed);
 	/* The first poll of new errors may cover only the very start of a storm. */
 	bool is_light = g && (r->looks > 1 || began_before_start(n, f, r)) && !is_heavy;
 

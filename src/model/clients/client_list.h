@@ -52,11 +52,8 @@ struct client_entry {
 	char name[CLIENT_NAME_BYTES]; /* the name from CLIENT SETNAME, or "" */
 	/* The client library's name, if the library reports it (Redis 7.2+, Valkey 8+); else "". */
 	char library[48];
-	char version[24]; /* the client library's version, or "" */
 	/* The ACL user, or "". */
 	char user[48];
-	/* The flags field of CLIENT LIST, or "". */
-	char flags[16];
 	/* The last command, such as "client|list" (only "client" before Redis 7.0); or "". */
 	char command[COMMAND_NAME_BYTES];
 	int64_t age_s;  /* whole seconds since it connected, or FACT_UNKNOWN */
@@ -77,13 +74,6 @@ struct client_list_reply {
 	 * CLIENT_LIST_ENTRIES_MAX.
 	 */
 	size_t count, left_out;
-	/*
-	 * Numbers of connections from replicas and from Sentinels; the link to the server's own
-	 * master counts as a replica.
-	 */
-	size_t replicas, sentinels;
-	/* Number of connections named redoubt-..., including those of this process. */
-	size_t redoubts;
 	int64_t newest_id; /* the highest id of all connections */
 };
 

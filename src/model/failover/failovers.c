@@ -213,9 +213,8 @@ bool failover_same_node(const struct model *m, uint32_t a, uint32_t b)
 	return a != 0 && b != 0 && (a == b || model_node_resolve(m, a) == model_node_resolve(m, b));
 }
 
-bool failover_is_of(const struct model *m, const struct failover_record *f, const struct group *g)
+bool failover_is_of(const struct failover_record *f, const struct group *g)
 {
-	(void)m;
 	/* Groups of Sentinels go by name: two deployments that turn out to be one make them anew. */
 	return f->group_id == g->id || (f->kind == KIND_SENTINEL &&
 					f->deployment_id == g->deployment_id &&

@@ -419,7 +419,7 @@ void failovers_waited(struct model *m, const struct node *n, const char *master,
 {
 	struct group *g = n != NULL ? acted_on(m, master, n) : NULL;
 	struct failover_record *f = failover_recent(m, 0);
-	for (size_t age = 1; g != NULL && f != NULL && !failover_is_of(m, f, g); age++)
+	for (size_t age = 1; g != NULL && f != NULL && !failover_is_of(f, g); age++)
 		f = failover_recent(m, age);
 	if (g == NULL || f == NULL)
 		return;

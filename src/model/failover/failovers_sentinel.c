@@ -50,7 +50,7 @@ static struct failover_record *open_of(const struct model *m, const struct group
 {
 	struct failover_record *f;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++)
-		if (!f->over && failover_is_of(m, f, g) &&
+		if (!f->over && failover_is_of(f, g) &&
 		    (leader == NULL || failover_same_node(m, f->leader_id, leader->id)))
 			return f;
 	return NULL;
@@ -62,7 +62,7 @@ static struct failover_record *asked_for(const struct model *m, const struct gro
 	struct failover_record *f;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++)
 		if (!f->over && f->leader_id == 0 && f->cause == CAUSE_REDOUBT &&
-		    failover_is_of(m, f, g))
+		    failover_is_of(f, g))
 			return f;
 	return NULL;
 }
@@ -130,7 +130,7 @@ static struct failover_record *just_over(const struct model *m, const struct gro
 {
 	struct failover_record *f;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++)
-		if (f->over && failover_is_of(m, f, g) && m->now_ms - f->over_ms < JUST_ENDED_MS &&
+		if (f->over && failover_is_of(f, g) && m->now_ms - f->over_ms < JUST_ENDED_MS &&
 		    failover_same_node(m, f->leader_id, sentinel->id)) {
 			failover_set_abort(f, ABORT_NONE);
 			return f;
@@ -142,7 +142,7 @@ static struct failover_record *just_over(const struct model *m, const struct gro
 static void resume(struct model *m, const struct group *g, const struct node *leader)
 {
 	struct failover_record *f = failover_recent(m, 0);
-	for (size_t age = 1; f != NULL && !(failover_is_of(m, f, g) && f->leader_id == leader->id); age++)
+	for (size_t age = 1; f != NULL && !(failover_is_of(f, g) && f->leader_id == leader->id); age++)
 		f = failover_recent(m, age);
 	if (f == NULL || f->phase != PHASE_ENDED || f->step_ms[STEP_ENDED] != 0 || !failover_is_live(m, f) ||
 	    (node_is_connected(leader) && leader->link.since_ms < f->over_ms) || node_started_ms(leader) > f->over_ms)
@@ -228,7 +228,7 @@ static const struct failover_record *shown_of(const struct model *m, const struc
 {
 	const struct failover_record *best = NULL, *f;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++)
-		if (failover_is_of(m, f, g) && f->phase != PHASE_NONE &&
+		if (failover_is_of(f, g) && f->phase != PHASE_NONE &&
 		    (best == NULL || stands_before(f, best)))
 			best = f;
 	return best;
@@ -300,7 +300,7 @@ static bool another_promoted(const struct model *m, const struct group *g,
 {
 	const struct failover_record *f;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++)
-		if (f != own && failover_is_of(m, f, g) && failover_is_live(m, f) &&
+		if (f != own && failover_is_of(f, g) && failover_is_live(m, f) &&
 		    f->step_ms[STEP_PROMOTED] != 0 &&
 		    failover_same_node(m, f->old_master_id, own->old_master_id))
 			return true;
@@ -331,7 +331,7 @@ static void take_switch(struct model *m, struct group *g, const struct node *sen
 	bool taken = false;
 	leave_own(m, g, sentinel);
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
-		if (!failover_is_of(m, f, g) || !failover_is_live(m, f) || f->phase == PHASE_ABORTED)
+		if (!failover_is_of(f, g) || !failover_is_live(m, f) || f->phase == PHASE_ABORTED)
 			continue;
 		if (now != NULL && f->new_master_id == 0 && old != NULL &&
 		    failover_same_node(m, f->old_master_id, old->id))
@@ -366,7 +366,7 @@ static void take_down(struct model *m, struct group *g, const struct node *senti
 	if (about == NULL || strcmp(msg->instance_type, "master") != 0)
 		return;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++)
-		if (!f->over && failover_is_of(m, f, g) &&
+		if (!f->over && failover_is_of(f, g) &&
 		    failover_same_node(m, f->old_master_id, about->id))
 			failover_said(m, f, kind == EVENT_SDOWN ? STEP_SDOWN : STEP_ODOWN, sentinel->id,
 				      m->now_ms);
@@ -601,7 +601,7 @@ void failover_sentinel_settle(struct model *m, struct failover_record *f, const 
 void failover_sentinel_bypassed(struct model *m, const struct group *g, const struct node *n)
 {
 	struct failover_record *f = failover_recent(m, 0);
-	for (size_t age = 1; f != NULL && !(failover_is_of(m, f, g) && f->cause == CAUSE_REDOUBT); age++)
+	for (size_t age = 1; f != NULL && !(failover_is_of(f, g) && f->cause == CAUSE_REDOUBT); age++)
 		f = failover_recent(m, age);
 	if (f == NULL || f->leader_id != 0)
 		return;

@@ -51,16 +51,13 @@ static void add_growth(struct counter_growth *g, int64_t added, int64_t now_ms)
 	update_rate(g, now_ms);
 }
 
-static int64_t increase(int64_t now, int64_t before)
-{
-	return before >= 0 && now > before ? now - before : 0;
-}
-
 /* Without a password, the usual errors are those of optional commands in a client's handshake. */
 static int64_t new_errors(const struct node *n, const struct info_facts *f)
 {
-	int64_t count = increase(f->error_replies, n->info.error_replies) - n->pressure.own_errors;
-	int64_t connections = increase(f->connections_received, n->info.connections_received);
+	int64_t count =
+	    counter_increase(f->error_replies, n->info.error_replies) - n->pressure.own_errors;
+	int64_t connections =
+	    counter_increase(f->connections_received, n->info.connections_received);
 
 	return n->link.open && count / HANDSHAKE_ERRORS_MAX <= connections ? 0 : count;
 }
@@ -83,9 +80,11 @@ void pressure_observe(struct node *n, const struct info_facts *f, int64_t now_ms
 					    .partial_resyncs_before =
 						max_i64(f->sync_partial_ok, 0)};
 	} else {
-		add_growth(&p->evicted, increase(f->evicted_keys, n->info.evicted_keys), now_ms);
+		add_growth(&p->evicted, counter_increase(f->evicted_keys, n->info.evicted_keys),
+			   now_ms);
 		add_growth(&p->refused,
-			   increase(f->rejected_connections, n->info.rejected_connections), now_ms);
+			   counter_increase(f->rejected_connections, n->info.rejected_connections),
+			   now_ms);
 		if (n->is_sentinel)
 			add_growth(&p->errors, new_errors(n, f), now_ms);
 	}

@@ -264,7 +264,7 @@ void failovers_client(struct model *m, const struct group *g)
 	if (g->probe == NULL)
 		return;
 	for (size_t age = 0; m->failovers_live > 0 && (f = failover_recent(m, age)) != NULL; age++)
-		if (failover_is_live(m, f) && failover_is_of(m, f, g) && failover_begin_ms(f) != 0 &&
+		if (failover_is_live(m, f) && failover_is_of(f, g) && failover_begin_ms(f) != 0 &&
 		    f->origin == FAILOVER_OBSERVED)
 			take_client(m, f, g->probe);
 }

@@ -296,7 +296,7 @@ void four_answers_compare(const struct model *m, const struct deployment *d, con
 	struct verdict v;
 
 	health_deployment(m, d, now_ms, &v);
-	headline_of(m, d, &v, now_ms, true, &c.line);
+	headline_of_screen(m, d, &v, NULL, now_ms, &c.line);
 	headline_join(&c.line, true, c.line_text, sizeof(c.line_text));
 	expect(&c, json_array_size(groups) == d->group_count, "the JSON has all groups");
 	compare_masters(&c);

@@ -22,7 +22,7 @@ static inline const char *rendered(const struct world *w, bool short_names)
 	if (short_names)
 		headline_of_row(w->m, d, &v, w->now, &h);
 	else
-		headline_of(w->m, d, &v, w->now, false, &h);
+		headline_of(w->m, d, &v, w->now, &h);
 	headline_todo(&h, "f", todo, sizeof(todo));
 	snprintf(out, sizeof(out), "%s | %s%s%s | %s | %s", h.state, h.text, h.note[0] ? "; " : "",
 		 h.note, h.effect, todo);
@@ -42,7 +42,10 @@ static inline void assert_brief(const struct world *w, bool short_names, const c
 	struct headline h;
 
 	health_deployment(w->m, d, w->now, &v);
-	headline_of(w->m, d, &v, w->now, short_names, &h);
+	if (short_names)
+		headline_of_screen(w->m, d, &v, NULL, w->now, &h);
+	else
+		headline_of(w->m, d, &v, w->now, &h);
 	assert_string_equal(h.brief, phrase);
 	assert_in_range(strlen(h.brief), 1, 73);
 }

@@ -99,7 +99,7 @@ static void read_only_advises_no_action(const struct moment *m)
 
 	advice_set_checker(dry_run_advice, &session);
 	health_deployment(m->model, d, m->now_ms, &v);
-	headline_of(m->model, d, &v, m->now_ms, true, &h);
+	headline_of_screen(m->model, d, &v, NULL, m->now_ms, &h);
 	advice_set_checker(dry_run_advice, NULL);
 	for (size_t i = headline_todo_forms(&h, "KEY", forms); i-- > 0;)
 		if (strstr(forms[i], "press KEY") || command_in(forms[i]))

@@ -71,7 +71,7 @@ static void dialogs_agree(const struct moment *m)
 	struct dialog d = {.m = m};
 
 	health_deployment(m->model, deployment, m->now_ms, &d.verdict);
-	headline_of(m->model, deployment, &d.verdict, m->now_ms, false, &d.line);
+	headline_of(m->model, deployment, &d.verdict, m->now_ms, &d.line);
 	for (size_t i = 0; i < deployment->group_count; i++) {
 		const struct action_context on = {.deployment_id = deployment->id,
 						  .group_id = deployment->groups[i]->id,

@@ -183,7 +183,7 @@ static inline struct headline line_of(const struct stage *s)
 	struct verdict v;
 
 	health_deployment(s->w.m, d, s->w.now, &v);
-	headline_of(s->w.m, d, &v, s->w.now, true, &h);
+	headline_of_screen(s->w.m, d, &v, NULL, s->w.now, &h);
 	return h;
 }
 

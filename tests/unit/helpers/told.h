@@ -40,7 +40,7 @@ static inline struct headline line_of(const struct world *w)
 	struct verdict v;
 
 	health_deployment(w->m, d, w->now, &v);
-	headline_of(w->m, d, &v, w->now, true, &h);
+	headline_of_screen(w->m, d, &v, NULL, w->now, &h);
 	return h;
 }
 

@@ -27,7 +27,7 @@ static struct headline headline(const struct world *w)
 	struct headline h;
 
 	health_deployment(w->m, only_deployment(w), w->now, &v);
-	headline_of(w->m, only_deployment(w), &v, w->now, false, &h);
+	headline_of(w->m, only_deployment(w), &v, w->now, &h);
 	return h;
 }
 

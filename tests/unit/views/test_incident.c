@@ -35,7 +35,7 @@ static struct headline headline_in(const struct world *w)
 	struct verdict v;
 
 	health_deployment(w->m, only_deployment(w), w->now, &v);
-	headline_of(w->m, only_deployment(w), &v, w->now, true, &h);
+	headline_of_screen(w->m, only_deployment(w), &v, NULL, w->now, &h);
 	return h;
 }
 

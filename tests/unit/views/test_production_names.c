@@ -94,7 +94,7 @@ static bool shows_essentials(const struct world *w, const struct problem *p, str
 	pane_fill(&whole, STYLE_TEXT);
 	header_draw(&whole, &c, tabs, 5, 0);
 	screen_dump(s, &drawn, false);
-	headline_of(w->m, only_deployment(w), &judged.verdict, c.now_ms, true, &h);
+	headline_of_screen(w->m, only_deployment(w), &judged.verdict, NULL, c.now_ms, &h);
 	for (size_t i = headline_todo_forms(&h, h.key == HEADLINE_FAILOVER ? "f" : "a", forms);
 	     i-- > 0;)
 		found |= contains_words(drawn.data, forms[i]);

@@ -49,7 +49,7 @@ static void outage_does_not_become_younger(void **state)
 	(void)state;
 	while ((d = next_frame(&r, &now_ms))) {
 		health_deployment(r.m, d, now_ms, &v);
-		headline_of(r.m, d, &v, now_ms, true, &h);
+		headline_of_screen(r.m, d, &v, NULL, now_ms, &h);
 		if (previous_ms != 0)
 			assert_in_range(h.since_ms, 1, previous_ms + JITTER_MS);
 		previous_ms = h.since_ms;

@@ -29,7 +29,7 @@ static const struct headline *status_line(void)
 	struct verdict v;
 
 	health_deployment(o.w.m, only_deployment(&o.w), o.w.now, &v);
-	headline_of(o.w.m, only_deployment(&o.w), &v, o.w.now, true, &h);
+	headline_of_screen(o.w.m, only_deployment(&o.w), &v, NULL, o.w.now, &h);
 	return &h;
 }
 

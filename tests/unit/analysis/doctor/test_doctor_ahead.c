@@ -233,7 +233,7 @@ static void expired_master_certificate_is_critical(void **state)
 	struct verdict whole;
 	struct headline h;
 	health_deployment(w.m, only_deployment(&w), w.now, &whole);
-	headline_of(w.m, only_deployment(&w), &whole, w.now, true, &h);
+	headline_of_screen(w.m, only_deployment(&w), &whole, NULL, w.now, &h);
 	assert_string_equal(h.effect, "new connections fail");
 	assert_int_equal(health_at(&w, 21001).health, HEALTH_CRITICAL);
 	assert_int_equal(health_at(&w, 21002).health, HEALTH_WARNING);

@@ -404,7 +404,7 @@ static void pause_advice_depends_on_pause_reason(void **state)
 		struct verdict v;
 		struct headline h;
 		health_deployment(w.m, only_deployment(&w), w.now, &v);
-		headline_of(w.m, only_deployment(&w), &v, w.now, true, &h);
+		headline_of_screen(w.m, only_deployment(&w), &v, NULL, w.now, &h);
 		assert_int_equal(h.waits, strstr(cases[i].phrase, "wait up to") != NULL);
 		apply_master_info(&w, "");
 		assert_served(&w);

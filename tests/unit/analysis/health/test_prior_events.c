@@ -60,7 +60,7 @@ static struct headline headline(const struct world *w)
 	struct headline h;
 
 	health_deployment(w->m, d, w->now, &v);
-	headline_of(w->m, d, &v, w->now, false, &h);
+	headline_of(w->m, d, &v, w->now, &h);
 	return h;
 }
 

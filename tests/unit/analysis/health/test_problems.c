@@ -206,7 +206,7 @@ static void full_replica_disk_appears_in_all_outputs(void **state)
 	assert_string_equal(
 	    v.text, "mymaster: replica 127.0.0.1:21002 cannot write to its disk: "
 		    "promoted, it may refuse writes; BGSAVE once it can write to its disk again");
-	headline_of(w.m, d, &v, w.now, true, &line);
+	headline_of_screen(w.m, d, &v, NULL, w.now, &line);
 	assert_string_equal(
 	    line.text, "replica 21002 cannot write to its disk: promoted, it may refuse writes");
 	assert_string_equal(line.todo, "21002: BGSAVE once it can write to its disk again");

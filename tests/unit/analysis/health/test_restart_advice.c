@@ -17,7 +17,7 @@ static const char *todo(struct world *w)
 	struct headline h;
 
 	health_deployment(w->m, d, w->now, &v);
-	headline_of(w->m, d, &v, w->now, true, &h);
+	headline_of_screen(w->m, d, &v, NULL, w->now, &h);
 	headline_todo(&h, "f", text, sizeof(text));
 	return text;
 }

@@ -289,10 +289,10 @@ static void the_status_line_says_that_a_new_master_is_empty(void **state)
 
 	(void)state;
 	add_stray(&w, 20, 0);
-	headline_of(w.m, only_deployment(&w), &healthy, w.now, true, &h);
+	headline_of_screen(w.m, only_deployment(&w), &healthy, NULL, w.now, &h);
 	assert_has(h.text, "is empty, and was started 20 s ago");
 	lone_master_reports(&w, STRAY, 21, 0, 1);
-	headline_of(w.m, only_deployment(&w), &healthy, w.now, true, &h);
+	headline_of_screen(w.m, only_deployment(&w), &healthy, NULL, w.now, &h);
 	assert_lacks(h.text, "empty");
 	world_end(&w);
 }

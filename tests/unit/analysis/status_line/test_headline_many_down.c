@@ -51,7 +51,7 @@ static struct headline headline(const struct world *w)
 	struct headline h;
 
 	health_deployment(w->m, d, w->now, &v);
-	headline_of(w->m, d, &v, w->now, false, &h);
+	headline_of(w->m, d, &v, w->now, &h);
 	return h;
 }
 
@@ -207,7 +207,7 @@ static void mass_failure_does_not_hide_a_split_brain(void **state)
 	change_rack(&w, 1, RACK, LINK_LOST);
 	w.now += 4000;
 	assert_string_equal(headline(&w).state, "NO ANSWER");
-	headline_of(w.m, only_deployment(&w), &split, w.now, true, &h);
+	headline_of_screen(w.m, only_deployment(&w), &split, NULL, w.now, &h);
 	assert_string_equal(h.state, "SPLIT BRAIN");
 	world_end(&w);
 }
@@ -260,7 +260,7 @@ static void failed_host_has_its_short_name(void **state)
 	}
 	w.now += 3000;
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
-	headline_of(w.m, only_deployment(&w), &v, w.now, true, &h);
+	headline_of_screen(w.m, only_deployment(&w), &v, NULL, w.now, &h);
 	assert_has(h.text, "servers at db1 do not answer");
 	assert_has(headline(&w).text, "servers at db1.example.org do not answer");
 	buf_free(&text);

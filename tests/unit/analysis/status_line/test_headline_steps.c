@@ -207,7 +207,7 @@ static void start_is_not_advised_without_persistence(void **state)
 	    "NO MASTER | 2 of 3 masters are down, and no replica is promoted automatically | some "
 	    "writes fail (3 s) | press f to promote 7004 and 7005; do not start 7001 yet");
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
-	headline_of(w.m, only_deployment(&w), &v, w.now, true, &h);
+	headline_of_screen(w.m, only_deployment(&w), &v, NULL, w.now, &h);
 	assert_has(h.brief, "no replica is promoted automatically");
 	assert_has(h.least, "masters are down; no failover");
 	link_lost(&w, 7004);

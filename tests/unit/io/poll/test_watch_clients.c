@@ -36,7 +36,7 @@ struct fixture {
 	enum server_error config_error; /* of the last CONFIG GET */
 	uint32_t tag;
 	bool got_list; /* the last callback received a client list */
-	size_t clients, own;
+	size_t clients;
 	char name[64], why[200];
 };
 
@@ -59,7 +59,6 @@ static void on_client_list(uint32_t tag, const struct client_list_reply *c, cons
 	a->tag = tag;
 	a->got_list = c != NULL;
 	a->clients = c ? c->count : 0;
-	a->own = c ? c->redoubts : 0;
 	snprintf(a->name, sizeof(a->name), "%s", c && c->count > 0 ? c->clients[0].name : "");
 	snprintf(a->why, sizeof(a->why), "%s", why ? why : "");
 }
@@ -139,7 +138,7 @@ static void client_list_goes_to_callback_and_not_to_model(void **state)
 	assert_true(request_list(&a, 7));
 	assert_true(request_list(&a, 8));
 	RUN_UNTIL(&a, a.calls == 2);
-	assert_true(a.got_list && a.tag == 8 && a.clients == 1 && a.own == 1);
+	assert_true(a.got_list && a.tag == 8 && a.clients == 1);
 	assert_string_equal(a.name, "web");
 	assert_int_equal(a.lists, 0);
 	assert_int_equal(a.watch->acted_ms, 0);

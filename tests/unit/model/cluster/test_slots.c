@@ -250,9 +250,9 @@ static void half_open(void **state)
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_has(v.text, "new keys in it are refused; to close it: type :close-slot");
 	struct headline line;
-	headline_of(w.m, d, &v, w.now, false, &line);
+	headline_of(w.m, d, &v, w.now, &line);
 	assert_string_equal(line.todo, "type :close-slot to end the migration");
-	headline_of(w.m, d, &v, w.now, true, &line); /* on the screen */
+	headline_of_screen(w.m, d, &v, NULL, w.now, &line); /* on the screen */
 	assert_string_equal(line.todo, "type :close-slot to end the migration");
 	assert_string_equal(line.brief, "slot 12182 is half-open");
 	/* closed */
@@ -801,7 +801,7 @@ static void stale_target_is_no_outage(void **state)
 	tick(&w, 100);
 	cluster_info(&w, 7005, false, 2);
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
-	headline_of(w.m, only_deployment(&w), &v, w.now, true, &h);
+	headline_of_screen(w.m, only_deployment(&w), &v, NULL, w.now, &h);
 	assert_string_equal(h.state, "WARNING");
 	world_end(&w);
 }

@@ -236,7 +236,7 @@ static struct headline work(struct shards *s, int seconds, int others, int third
 		}
 	}
 	health_deployment(s->w.m, only_deployment(&s->w), s->w.now, &v);
-	headline_of(s->w.m, only_deployment(&s->w), &v, s->w.now, true, &h);
+	headline_of_screen(s->w.m, only_deployment(&s->w), &v, NULL, s->w.now, &h);
 	return h;
 }
 
