@@ -335,10 +335,13 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return can_demote(a, m, n, master);
 }
 
+enum { CHECK_REPLICAOF, CHECK_CLIENT_KILL };
+
 static bool build_check(const struct action *a, const struct model *m, size_t checks_sent,
 			struct action_command *out)
 {
-	static const enum acl_probe probes[] = {ACL_PROBE_REPLICAOF, ACL_PROBE_CLIENT_KILL};
+	static const enum acl_probe probes[] = {
+	    [CHECK_REPLICAOF] = ACL_PROBE_REPLICAOF, [CHECK_CLIENT_KILL] = ACL_PROBE_CLIENT_KILL};
 
 	return checks_sent < sizeof(probes) / sizeof(probes[0]) &&
 	       acl_probe_is_needed(m, a->target_ids[0]) &&
@@ -351,7 +354,7 @@ static bool handle_check_reply(struct action *a, const struct action_reply *repl
 	struct demotion *d = a->plan;
 
 	(void)now_ms;
-	if (reply->error != ERROR_NOPERM || strncmp(a->may.command, "CLIENT KILL", 11) != 0)
+	if (reply->error != ERROR_NOPERM || a->may.questions - 1 != CHECK_CLIENT_KILL)
 		return false;
 	d->down.how = STEP_DOWN_BARE;
 	return true;

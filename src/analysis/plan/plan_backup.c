@@ -198,14 +198,15 @@ static bool is_captured(const struct chain *c, const struct node *n)
 {
 	const struct kept_writes *kept = c->g ? group_data_state(c->g).kept : NULL;
 
-	return c->g &&
-	       (lost_writes_growing_at(c->p->m, c->g, n->id) ||
-		(kept && kept->facts.state == LOST_WRITES_ALL_KEPT && n->id != c->g->master_id &&
-		 (node_answers(n) ? n->copy.held.last_write.stream ==
-					data_stream_of(chain_master(c)->info.replid2)
-				  : server_last_role(n) == ROLE_MASTER &&
-					standing_of(c->p->m, n) == STANDING_STOPPED) &&
-		 model_node_resolve(c->p->m, kept->facts.old_master_id) == n->id));
+	if (c->g && lost_writes_growing_at(c->p->m, c->g, n->id))
+		return true;
+	if (!kept || kept->facts.state != LOST_WRITES_ALL_KEPT || n->id == c->g->master_id ||
+	    model_node_resolve(c->p->m, kept->facts.old_master_id) != n->id)
+		return false;
+	if (node_answers(n))
+		return n->copy.held.last_write.stream ==
+		       data_stream_of(chain_master(c)->info.replid2);
+	return server_last_role(n) == ROLE_MASTER && standing_of(c->p->m, n) == STANDING_STOPPED;
 }
 
 /* By its history, a flushed master has all writes of such a copy. */

@@ -40,6 +40,16 @@ static enum standing unresponsive_standing(const struct model *m, const struct n
 									  : STANDING_SILENT;
 }
 
+static bool seems_down(const struct model *m, const struct node *n)
+{
+	if (answer_is_off(n) || node_is_down(m, n))
+		return true;
+	/* A run id shows that the last session had access. */
+	if (node_is_out_of_reach(n) && n->copy.run_id[0] && !node_is_running(m, n))
+		return true;
+	return node_is_unresponsive(n) && contact_is_lost(model_deployment(m, n->deployment_id));
+}
+
 enum standing standing_of(const struct model *m, const struct node *n)
 {
 	if (node_answers(n))
@@ -48,10 +58,7 @@ enum standing standing_of(const struct model *m, const struct node *n)
 		return STANDING_LOADING;
 	if (answer_of(n) == ANSWER_GONE)
 		return STANDING_GONE;
-	/* A run id shows that the last session had access. */
-	if (!answer_is_off(n) && !node_is_down(m, n) &&
-	    !(node_is_out_of_reach(n) && n->copy.run_id[0] && !node_is_running(m, n)) &&
-	    !(node_is_unresponsive(n) && contact_is_lost(model_deployment(m, n->deployment_id))))
+	if (!seems_down(m, n))
 		return STANDING_OPAQUE;
 	return obsolete_of(m, n) == OBSOLETE_PHANTOM ? STANDING_GONE : unresponsive_standing(m, n);
 }
@@ -141,9 +148,10 @@ static bool is_wanted_for(const struct chain *c, const struct node *n, const str
 
 	if (n != best && keeps_restarting(c, n))
 		return false;
-	return n != chain_master(c) && standing != STANDING_RUNNING &&
-	       (n == best || may_be_better(c, n, best) ||
-		(ranking_is_barred(best) && standing == STANDING_STOPPED && n->info_at_ms == 0));
+	if (n == chain_master(c) || standing == STANDING_RUNNING)
+		return false;
+	return n == best || may_be_better(c, n, best) ||
+	       (ranking_is_barred(best) && standing == STANDING_STOPPED && n->info_at_ms == 0);
 }
 
 bool is_unseen_stopped_replica(const struct chain *c, const struct node *n)
@@ -157,9 +165,10 @@ static bool yields_to_unseen(const struct chain *c, const struct node *n)
 {
 	const struct model *m = c->p->m;
 
+	if (n->info_at_ms == 0 || standing_of(m, n) != STANDING_STOPPED)
+		return false;
 	FOR_EACH_COPY(other, m, c->g)
-		if (other->info_at_ms == 0 && n->info_at_ms != 0 &&
-		    standing_of(m, n) == STANDING_STOPPED &&
+		if (other->info_at_ms == 0 &&
 		    (may_resume(m, other) || is_unseen_stopped_replica(c, other)) &&
 		    (other == c->future || is_wanted_for(c, other, c->future)))
 			return true;
@@ -180,20 +189,23 @@ static bool should_restart(const struct chain *c, const struct node *master,
 {
 	const struct model *m = c->p->m;
 
-	return standing_of(m, master) == STANDING_STOPPED && !node_says_master(best) &&
-	       restarts_with_all_of(m, master, best) &&
-	       (view_is_partial(m, c->p->d, c->g) ||
-		(c->p->d->cluster && standing_of(m, best) != STANDING_RUNNING &&
-		 copy_of(m, master).loads == LOADS_AOF &&
-		 cluster_failover_mode_for(m, c->g, best) == FAILOVER_TAKEOVER));
+	if (standing_of(m, master) != STANDING_STOPPED || node_says_master(best) ||
+	    !restarts_with_all_of(m, master, best))
+		return false;
+	if (view_is_partial(m, c->p->d, c->g))
+		return true;
+	return c->p->d->cluster && standing_of(m, best) != STANDING_RUNNING &&
+	       copy_of(m, master).loads == LOADS_AOF &&
+	       cluster_failover_mode_for(m, c->g, best) == FAILOVER_TAKEOVER;
 }
 
 /* An unseen cluster master cannot be inspected. It probably has an AOF if its replica has one. */
 static bool has_outlived(const struct model *m, const struct node *master, const struct node *best)
 {
-	return master->member && master->info_at_ms == 0 &&
-	       standing_of(m, master) == STANDING_STOPPED && answer_of(master) != ANSWER_DISCARD &&
-	       best->copy.loads == LOADS_AOF && best->copy.current_until_ms != 0 &&
+	if (!master->member || master->info_at_ms != 0 ||
+	    standing_of(m, master) != STANDING_STOPPED || answer_of(master) == ANSWER_DISCARD)
+		return false;
+	return best->copy.loads == LOADS_AOF && best->copy.current_until_ms != 0 &&
 	       master->copy.current_until_ms > best->copy.current_until_ms + SAME_TIME_MS;
 }
 
@@ -322,13 +334,14 @@ bool was_started_to_compare(const struct node *master)
 
 static bool has_abdicated(const struct chain *c)
 {
-	return !group_has_unfinished_switchover(c->p->m, c->g) &&
-	       (was_started_to_compare(chain_master(c)) ||
-		chain_problem(c, PROBLEM_ORPHANED, NULL) ||
-		group_needs_other_master(c->p->m, c->g) ||
-		chain_problem(c, PROBLEM_FOLLOWS_ITS_REPLICA, NULL) ||
-		(chain_problem(c, PROBLEM_NOT_MASTER, NULL) && chain_master(c)->said_down &&
-		 reconcile_group(c->p->m, c->g).kind == MISMATCH_NONE));
+	if (group_has_unfinished_switchover(c->p->m, c->g))
+		return false;
+	if (was_started_to_compare(chain_master(c)) || chain_problem(c, PROBLEM_ORPHANED, NULL) ||
+	    group_needs_other_master(c->p->m, c->g) ||
+	    chain_problem(c, PROBLEM_FOLLOWS_ITS_REPLICA, NULL))
+		return true;
+	return chain_problem(c, PROBLEM_NOT_MASTER, NULL) && chain_master(c)->said_down &&
+	       reconcile_group(c->p->m, c->g).kind == MISMATCH_NONE;
 }
 
 bool lacks_master(const struct chain *c)

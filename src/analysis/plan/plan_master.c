@@ -46,10 +46,11 @@ static bool is_rival(const struct chain *c, const struct node *rival, const stru
 {
 	enum standing standing = standing_of(c->p->m, rival);
 
-	return c->p->d->kind != KIND_REPLICATION && lacks_master(c) && is_at_risk(c, n, rival) &&
-	       (standing == STANDING_RUNNING
-		    ? node_says_master(rival) || is_electable(c, rival)
-		    : is_wanted(c, rival) && (!rival->member || may_resume(c->p->m, rival)));
+	if (c->p->d->kind == KIND_REPLICATION || !lacks_master(c) || !is_at_risk(c, n, rival))
+		return false;
+	if (standing == STANDING_RUNNING)
+		return node_says_master(rival) || is_electable(c, rival);
+	return is_wanted(c, rival) && (!rival->member || may_resume(c->p->m, rival));
 }
 
 /* A host that completes the majority starts an election before the voters have noticed its server. */
@@ -174,13 +175,17 @@ static void fetch_future_master(struct chain *c)
 }
 
 /* An election compares offsets, which say nothing about a copy that was loaded or has diverged. */
+static bool may_misjudge(const struct chain *c, const struct node *n, const struct node *rival)
+{
+	return !copy_of(c->p->m, n).held.is_live || copy_of(c->p->m, rival).held.depth == 0 ||
+	       loss_of(c, n, rival) == OVERWRITE_BETTER;
+}
+
 static void back_up_outranked(struct chain *c, const struct node *n)
 {
 	FOR_EACH_COPY(rival, c->p->m, c->g)
 		if (is_wanted(c, rival) && is_rival(c, rival, n) && needs_backup(c, n, rival) &&
-		    !can_wait_stopped(c, n, rival) &&
-		    (!copy_of(c->p->m, n).held.is_live || copy_of(c->p->m, rival).held.depth == 0 ||
-		     loss_of(c, n, rival) == OVERWRITE_BETTER) &&
+		    !can_wait_stopped(c, n, rival) && may_misjudge(c, n, rival) &&
 		    planner_claim(c->p, n))
 			add_backup(c, n, rival);
 }
@@ -194,9 +199,12 @@ static void inspect_master(struct chain c, const struct node *master)
 	const struct node *replica = c.future;
 
 	if (master->member || master->info_at_ms != 0 ||
-	    standing_of(c.p->m, master) != STANDING_STOPPED || !node_says_replica(replica) ||
-	    !server_was_unlinked(replica) || replica->upstream_id != master->id ||
-	    !is_at_risk(&c, master, replica) || !planner_claim(c.p, master))
+	    standing_of(c.p->m, master) != STANDING_STOPPED)
+		return;
+	if (!node_says_replica(replica) || !server_was_unlinked(replica) ||
+	    replica->upstream_id != master->id)
+		return;
+	if (!is_at_risk(&c, master, replica) || !planner_claim(c.p, master))
 		return;
 	guard_election(&c, master);
 	state_cost(&c, chain_add(&c, STEP_START_TO_COMPARE, master, replica), master);
@@ -469,9 +477,10 @@ static void plan_repoint(struct chain *c, const struct node *master)
 	repoint_plan_of(c->p->m, c->g, &repoint);
 	real = model_node(c->p->m, repoint.master_id);
 	if (!real || repoint.kind == MISMATCH_STRANDED ||
-	    repoint.obstacle == REPOINT_FAILOVER_RUNS || repoint.obstacle == REPOINT_FOREIGN ||
-	    (repoint.kind == MISMATCH_OUTDATED && (repoint.obstacle != REPOINT_POSSIBLE ||
-						   !chain_problem(c, PROBLEM_SPLIT_BRAIN, NULL))))
+	    repoint.obstacle == REPOINT_FAILOVER_RUNS || repoint.obstacle == REPOINT_FOREIGN)
+		return;
+	if (repoint.kind == MISMATCH_OUTDATED &&
+	    (repoint.obstacle != REPOINT_POSSIBLE || !chain_problem(c, PROBLEM_SPLIT_BRAIN, NULL)))
 		return;
 	c->future = real;
 	if (repoint.kind == MISMATCH_RETURNED && !reconcile_sole_writer(c->p->m, c->g) &&

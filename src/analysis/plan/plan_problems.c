@@ -20,11 +20,12 @@
 bool problem_needs_provider(const struct problem *p)
 {
 	const struct problem_row *row = problem_row(p->kind);
+	bool is_about_slots = p->kind == PROBLEM_SLOTS_UNCOVERED ||
+			      p->kind == PROBLEM_SLOT_HALF_OPEN || p->kind == PROBLEM_KEYS_MISSING;
 
 	return row->is_repairable || row->alert == ALERT_NO_MASTER ||
 	       row->category == CATEGORY_CLUSTER_DOWN || row->category == CATEGORY_CANNOT_SYNC ||
-	       p->kind == PROBLEM_SLOTS_UNCOVERED || p->kind == PROBLEM_SLOT_HALF_OPEN ||
-	       p->kind == PROBLEM_KEYS_MISSING;
+	       is_about_slots;
 }
 
 bool problem_repairs_link(const struct problem *p)
@@ -105,6 +106,15 @@ static struct problem for_planned_candidate(const struct planner *p, const struc
 	return about;
 }
 
+static bool is_fix_useless(const struct chain *c, const struct problem *about)
+{
+	if (about->kind == PROBLEM_SENTINELS_CUT_OFF)
+		return about->other_id != 0;
+	if (about->kind == PROBLEM_NEXT_IS_WORSE)
+		return node_is_busy(c->p->m, model_node(c->p->m, about->node_id));
+	return about->kind == PROBLEM_CUT_OFF && has_moved_member(c);
+}
+
 static void plan_fix(struct planner *p, const struct problem *found, bool is_first)
 {
 	const struct problem fixed = for_planned_candidate(p, found), *about = &fixed;
@@ -129,10 +139,7 @@ static void plan_fix(struct planner *p, const struct problem *found, bool is_fir
 		chain_add(&c, STEP_FIND, chain_master(&c), NULL)->phase = PLAN_WRITES;
 		chain_add(&c, HOLD_REBOOT, chain_master(&c), NULL);
 	}
-	if (!text[0] || (about->kind == PROBLEM_SENTINELS_CUT_OFF && about->other_id) ||
-	    (about->kind == PROBLEM_NEXT_IS_WORSE &&
-	     node_is_busy(p->m, model_node(p->m, about->node_id))) ||
-	    (about->kind == PROBLEM_CUT_OFF && has_moved_member(&c)))
+	if (!text[0] || is_fix_useless(&c, about))
 		return;
 	for (size_t i = 0; i < p->count; i++)
 		if (p->drafts[i]->server.form == STEP_UNLOCK &&
@@ -263,6 +270,16 @@ static bool replaces_master(const struct chain *c)
 	return false;
 }
 
+/* Its master no longer lists it, so a route would not help. */
+static bool is_unlisted_replica(const struct chain *c, const struct node *n)
+{
+	const struct planner *p = c->p;
+
+	return p->d->kind == KIND_REPLICATION && c->g && !n->is_target &&
+	       !node_is_running(p->m, n) && model_is_seen_from_outside(p->m, p->d->id) &&
+	       node_answers(chain_master(c));
+}
+
 static void plan_problem(struct planner *p, const struct problem *about, bool is_first)
 {
 	const struct node *n = model_node(p->m, about->node_id);
@@ -271,10 +288,7 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 
 	if (about->kind == PROBLEM_ALONE && plan_lone_node(p, n))
 		return;
-	/* Its master no longer lists it, so a route would not help. */
-	if (about->kind == PROBLEM_OUT_OF_REACH && p->d->kind == KIND_REPLICATION && c.g &&
-	    !n->is_target && !node_is_running(p->m, n) &&
-	    model_is_seen_from_outside(p->m, p->d->id) && node_answers(chain_master(&c))) {
+	if (about->kind == PROBLEM_OUT_OF_REACH && is_unlisted_replica(&c, n)) {
 		if (is_unaccounted(p, about))
 			chain_add(&c, STEP_CHECK_HIDDEN, n, NULL);
 		return;

@@ -9,9 +9,10 @@
 static bool is_stranger(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
+	bool has_company = g && (g->member_count > 1 || g->view_count > 0);
 
 	return n->info_at_ms == 0 && !n->is_sentinel && !n->member && node_is_unresponsive(n) &&
-	       !(g && (g->member_count > 1 || g->view_count > 0));
+	       !has_company;
 }
 
 /* Iterates over the deployment's servers, and the standalone ones that were given with them. */
@@ -21,10 +22,10 @@ static const struct node *next_neighbour(const struct planner *p, size_t *cursor
 
 	while ((n = model_next_node(p->m, cursor))) {
 		const struct deployment *d = model_deployment(p->m, n->deployment_id);
+		bool was_given_with_it = d && !d->named && d->profile == p->d->profile &&
+					 (d->kind == KIND_UNKNOWN || d->kind == KIND_REPLICATION);
 
-		if (answer_of(n) != ANSWER_GONE &&
-		    (d == p->d || (d && !d->named && d->profile == p->d->profile &&
-				   (d->kind == KIND_UNKNOWN || d->kind == KIND_REPLICATION))))
+		if (answer_of(n) != ANSWER_GONE && (d == p->d || was_given_with_it))
 			return n;
 	}
 	return NULL;
