@@ -142,8 +142,9 @@ bool action_tracks_role(const struct action *a, const struct model *m, const str
 {
 	const struct change c = change_of(a, m);
 
-	return c.is_of_role && is_unset(m, &c) && c.d->kind == KIND_REPLICATION &&
-	       !deployment_manager(m, c.d) && a->on.step.intent != INTENT_DETACH &&
+	if (!c.is_of_role || !is_unset(m, &c) || a->on.step.intent == INTENT_DETACH)
+		return false;
+	return c.d->kind == KIND_REPLICATION && !deployment_manager(m, c.d) &&
 	       (c.only ? n == c.only : node_answers(n)) && has_editable_file(n);
 }
 

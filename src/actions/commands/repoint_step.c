@@ -30,6 +30,7 @@ static void add_member(const struct model *m, const struct node *master, const s
 {
 	const struct node *upstream = model_node(m, n->upstream_id);
 	bool is_linked = upstream && server_was_linked(n);
+	bool is_with_monitored = n->id == p->monitored_id || n->upstream_id == p->monitored_id;
 
 	if (is_linked && !node_says_master(master) && !node_answers(upstream) &&
 	    !answer_is_off(upstream))
@@ -37,8 +38,7 @@ static void add_member(const struct model *m, const struct node *master, const s
 	if (n->also_listed_in != 0)
 		refuse(p, REPOINT_FOREIGN, n);
 	if (n != master && upstream != master && address_is_valid_at(m, master, n) &&
-	    (n->id == p->monitored_id || n->upstream_id == p->monitored_id ||
-	     (node_says_replica(n) && !is_linked)))
+	    (is_with_monitored || (node_says_replica(n) && !is_linked)))
 		add_server(m, p, n);
 }
 
@@ -73,8 +73,9 @@ void repoint_plan_for(const struct model *m, const struct group *g, const struct
 	     p->master_id == on->step.node_id))
 		return;
 	*p = (struct repoint_plan){.obstacle = REPOINT_NOT_NEEDED};
-	if (!g || !n || !master || !node_answers(n) || !node_answers(master) ||
-	    (attaches && !node_says_master(master)))
+	if (!g || !n || !master || !node_answers(n) || !node_answers(master))
+		return;
+	if (attaches && !node_says_master(master))
 		return;
 	*p = (struct repoint_plan){.kind = node_says_master(master) ? MISMATCH_PROMOTED
 								    : MISMATCH_FORGOTTEN,

@@ -6,12 +6,14 @@
 
 #include "actions/commands/targeted.h"
 #include "analysis/remedy/leads.h"
+#include "base/number.h"
 #include "base/text.h"
 
 static bool is_plain(char c)
 {
-	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-	       (c != '\0' && strchr("_-.:@/", c));
+	bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+
+	return is_letter || is_digit(c) || (c != '\0' && strchr("_-.:@/", c));
 }
 
 bool suggest_quote_arg(const char *bytes, size_t len, char *out, size_t size)

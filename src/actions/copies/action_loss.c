@@ -22,10 +22,12 @@ static bool stays_master(const struct model *m, const struct group *g, const str
 
 static bool has_stream_of(const struct model *m, const struct node *n, const struct node *master)
 {
-	return n == master ||
-	       (master && node_answers(master) && node_answers(n) && n->copy.is_linked &&
-		strcmp(n->info.replid, master->info.replid) == 0 &&
-		(n->upstream_id == master->id || copy_chain_is_linked(m, n)));
+	if (n == master)
+		return true;
+	if (!master || !node_answers(master) || !node_answers(n) || !n->copy.is_linked)
+		return false;
+	return strcmp(n->info.replid, master->info.replid) == 0 &&
+	       (n->upstream_id == master->id || copy_chain_is_linked(m, n));
 }
 
 /*
@@ -81,8 +83,9 @@ static struct overwrite ask_promotion(const struct action *a, const struct model
 		if (will_sync &&
 		    (n == master || (n->upstream_id == master->id && server_is_linked(n))))
 			continue;
-		if ((is_failover && (n->is_hidden || candidate->is_hidden)) ||
-		    stays_master(m, g, n) || (is_rescue && has_stream_of(m, n, master)) ||
+		if (is_failover && (n->is_hidden || candidate->is_hidden))
+			continue;
+		if (stays_master(m, g, n) || (is_rescue && has_stream_of(m, n, master)) ||
 		    obsolete_of(m, n) != OBSOLETE_NO)
 			continue;
 		if (!is_failover || a->failover.loses_writes ||

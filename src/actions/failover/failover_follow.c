@@ -40,12 +40,6 @@ bool failover_says_master_since(const struct node *n, int64_t since_ms)
 
 /* --- the time line ------------------------------------------------------------------------------- */
 
-static bool is_of(const struct failover_record *f, const struct group *g)
-{
-	return f->group_id == g->id || (f->kind == KIND_SENTINEL && f->deployment_id == g->deployment_id &&
-					strcmp(f->name, g->name) == 0);
-}
-
 /* Of two at once the one of the Sentinel that was asked, else the latest. */
 const struct failover_record *failover_record_of(const struct action *a, const struct model *m,
 						 const struct group *g)
@@ -54,7 +48,7 @@ const struct failover_record *failover_record_of(const struct action *a, const s
 	for (size_t i = model_failover_count(m); i-- > 0;) {
 		const struct failover_record *f = model_failover_at(m, i);
 		int64_t tried = f->step_ms[STEP_TRY] != 0 ? f->step_ms[STEP_TRY] : failover_end_ms(f);
-		if (!is_of(f, g) || tried < a->sent_ms)
+		if (!failover_is_of(f, g) || tried < a->sent_ms)
 			continue;
 		if (a->target_count > 0 && f->leader_id != 0 &&
 		    model_node_resolve(m, f->leader_id) == model_node_resolve(m, a->target_ids[0]))

@@ -9,12 +9,12 @@
 #include "model/cluster/slots.h"
 #include "analysis/state/server_state.h"
 
-static void say_master(struct action *a, const struct node *n, const char *words)
+static void say_master(struct action *a, const struct node *n)
 {
 	char addr[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES];
 	sheet_line_add(&a->sheet, HEALTH_OK, "new master", "%s is master, %s after the "
-		       "command%s", endpoint_format(&n->addr, addr),
-		       units_duration(a->failover.promoted_ms - a->sent_ms, took), words);
+		       "command", endpoint_format(&n->addr, addr),
+		       units_duration(a->failover.promoted_ms - a->sent_ms, took));
 }
 
 static void say_old(struct action *a, const struct node *old, bool follows)
@@ -131,7 +131,7 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 	reached = nodes_at_epoch(m, d->id, epoch, &asked);
 	a->failover.unconsented = a->failover.unconsented || did_without(a, f, old);
 	say_unconsented(a);
-	say_master(a, n, "");
+	say_master(a, n);
 	say_cluster(a, seconds, slots, reached, asked, epoch);
 	if (g != NULL)
 		failover_say_attached(a, m, g, n);

@@ -314,9 +314,10 @@ const struct failover_mode *failover_next_mode(const struct action *a, const str
 	bool is_outdated =
 	    a->stage == ACTION_NONE && a->sheet.state == SHEET_BLOCKED && !a->blocked[0];
 
+	if (a->kind != &action_failover || !a->on.is_attended || (!has_failed && !is_outdated))
+		return NULL;
 	/* After an unknown outcome, a second promotion could create a second master. */
-	if (a->kind != &action_failover || !a->on.is_attended || a->stage == ACTION_UNKNOWN ||
-	    a->may.state == MAY_NO || a->has_rival || (!has_failed && !is_outdated))
+	if (a->stage == ACTION_UNKNOWN || a->may.state == MAY_NO || a->has_rival)
 		return NULL;
 	*on = a->on;
 	on->lists_all_modes |= has_failed;

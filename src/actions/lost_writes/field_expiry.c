@@ -104,10 +104,13 @@ static bool meets_conditions(const struct field *field, const struct effects *e)
 {
 	bool expires = field->time_ms >= 0;
 
-	return !((e->conditions & IF_NO_EXPIRY && expires) ||
-		 (e->conditions & IF_EXPIRY && !expires) ||
-		 (e->conditions & IF_LATER && (!expires || e->time_ms <= field->time_ms)) ||
-		 (e->conditions & IF_EARLIER && expires && e->time_ms >= field->time_ms));
+	if (!expires)
+		return !(e->conditions & (IF_EXPIRY | IF_LATER));
+	if (e->conditions & IF_LATER && e->time_ms <= field->time_ms)
+		return false;
+	if (e->conditions & IF_EARLIER && e->time_ms >= field->time_ms)
+		return false;
+	return !(e->conditions & IF_NO_EXPIRY);
 }
 
 /* Sets the field's expiry if the field meets the NX, XX, GT or LT condition. Redis replicates only

@@ -65,8 +65,9 @@ static bool parse_rule(struct key_rules *rules, const struct reply *r)
 	struct rule rule = {.first = 0};
 
 	if (r->type != REPLY_ARRAY || r->element_count < MIN_ELEMENTS ||
-	    !reply_is_text(r->elements[AT_NAME]) ||
-	    !parse_position(r->elements[AT_FIRST], &rule.first) ||
+	    !reply_is_text(r->elements[AT_NAME]))
+		return false;
+	if (!parse_position(r->elements[AT_FIRST], &rule.first) ||
 	    !parse_position(r->elements[AT_LAST], &rule.last) ||
 	    !parse_position(r->elements[AT_STEP], &rule.step) ||
 	    !copy_lowercase(rule.name, r->elements[AT_NAME]->str, r->elements[AT_NAME]->len))

@@ -237,7 +237,9 @@ bool newcomer_is_fit(struct action *a, const struct model *m)
 
 	if (!master)
 		return action_block(a, "the master has left");
-	return check_kind(a, master) && check_deployment(a, m) && check_replication(a, m) &&
-	       (p->is_cluster ? check_peers(a, m, master) : check_sentinels(a, m)) &&
-	       check_data(a, m) && check_loading(a, m) && check_commands(a);
+	if (!check_kind(a, master) || !check_deployment(a, m) || !check_replication(a, m))
+		return false;
+	if (p->is_cluster ? !check_peers(a, m, master) : !check_sentinels(a, m))
+		return false;
+	return check_data(a, m) && check_loading(a, m) && check_commands(a);
 }

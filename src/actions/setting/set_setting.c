@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actions/commands/nodes.h"
+#include "actions/commands/targeted.h"
 #include "base/hash.h"
 #include "base/text.h"
 #include "model/failover/group_failover.h"
@@ -16,13 +16,6 @@ static bool is_cluster(const struct model *m, const struct action_context *on)
 	const struct deployment *d = model_deployment(m, on->deployment_id);
 
 	return d && d->kind == KIND_CLUSTER;
-}
-
-static const struct node *data_node(const struct model *m, const struct action_context *on)
-{
-	const struct node *n = action_node(m, on);
-
-	return n && !n->is_sentinel ? n : NULL;
 }
 
 static bool has_effect(const struct data_setting *s, const struct model *m,
@@ -46,7 +39,7 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 	if (!s || !has_effect(s, m, on))
 		return false;
 	if (scope_of(s, on) == SETTING_SCOPE_SERVER)
-		return on->node_id != 0 && data_node(m, on);
+		return on->node_id != 0 && targeted_node(m, on);
 	return scope_of(s, on) == SETTING_SCOPE_CLUSTER ? is_cluster(m, on)
 							: model_group(m, on->group_id) != NULL;
 }
@@ -57,7 +50,7 @@ static bool is_in_scope(const struct action *a, const struct model *m, enum sett
 			const struct node *n)
 {
 	if (scope == SETTING_SCOPE_SERVER)
-		return n == data_node(m, &a->on);
+		return n == targeted_node(m, &a->on);
 	return !n->is_sentinel && (scope == SETTING_SCOPE_CLUSTER || n->group_id == a->on.group_id);
 }
 
@@ -103,7 +96,7 @@ static void name_subject(struct action *a, const struct model *m)
 	const struct setting_plan *p = a->plan;
 
 	if (p->scope == SETTING_SCOPE_SERVER) {
-		endpoint_format(&data_node(m, &a->on)->addr, a->subject);
+		endpoint_format(&targeted_node(m, &a->on)->addr, a->subject);
 	} else {
 		text_format(a->subject, sizeof(a->subject), "%s",
 			    p->scope == SETTING_SCOPE_GROUP
@@ -271,7 +264,7 @@ size_t setting_scopes(const struct action *a, const struct model *m, enum settin
 		out[count++] = SETTING_SCOPE_GROUP;
 	if (is_cluster(m, &a->on))
 		out[count++] = SETTING_SCOPE_CLUSTER;
-	if (data_node(m, &a->on) || model_group(m, a->on.group_id))
+	if (targeted_node(m, &a->on) || model_group(m, a->on.group_id))
 		out[count++] = SETTING_SCOPE_SERVER;
 	return count;
 }
@@ -287,7 +280,8 @@ static bool next_scope(const struct action *a, const struct model *m, struct act
 	while (at < count - 1 && scopes[at] != p->scope)
 		at++;
 	on->setting.scope = scopes[(at + 1) % count];
-	if (on->setting.scope == SETTING_SCOPE_SERVER && (on->node_id == 0 || !data_node(m, on)))
+	if (on->setting.scope == SETTING_SCOPE_SERVER &&
+	    (on->node_id == 0 || !targeted_node(m, on)))
 		on->node_id = model_group(m, on->group_id)->master_id;
 	return true;
 }

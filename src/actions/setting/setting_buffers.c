@@ -25,9 +25,10 @@ static const struct node *master_losing_backlog(const struct action *a, const st
 	for (size_t i = 0; p->setting->is_backlog && i < p->count; i++) {
 		const struct setting_member *member = &p->members[i];
 		const struct node *n = model_node(m, member->node_id);
+		bool has_fixed_backlog =
+		    n && server_has_fixed_backlog(n) && n->info.backlog_active == 1;
 
-		if (n && member->is_master && server_has_fixed_backlog(n) &&
-		    n->info.backlog_active == 1 &&
+		if (member->is_master && has_fixed_backlog &&
 		    !setting_values_equal(&member->old, &a->on.setting.value) &&
 		    (!found || lacks_a_replica(m, n)))
 			found = n;

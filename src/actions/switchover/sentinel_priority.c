@@ -254,9 +254,10 @@ void sentinel_priority_choose(struct action *a, const struct model *m, const str
 	forecast_of(a, m, g, &f);
 	const struct node *best = failover_best_listed(m, g, &f);
 
-	if (s->target.id != 0 || v == NULL || best == NULL || !f.known || f.count < 2 ||
-	    (preferred == NULL &&
-	     !(sentinel_timing_is_useful(a, m) && polls_are_staggered(m, g, v, &s->target))))
+	if (s->target.id != 0 || v == NULL || best == NULL || !f.known || f.count < 2)
+		return;
+	if (preferred == NULL &&
+	    !(sentinel_timing_is_useful(a, m) && polls_are_staggered(m, g, v, &s->target)))
 		return;
 	t.id = best->id;
 	if (priorities_are_stable(a, m, &f) && sentinel_accepts(a, m, best, &f) &&

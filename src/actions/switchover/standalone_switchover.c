@@ -221,8 +221,9 @@ static bool is_awaited(const struct standalone_replica *o, const struct node *n)
 static bool is_resyncing(const struct standalone_replica *o, const struct node *n,
 			 const struct node *master)
 {
-	return o->linked_ms == 0 && o->sent_ms != 0 && n && master && node_is_connected(n) &&
-	       n->role_fast_at_ms > o->sent_ms && strcmp(n->role_fast.state, "sync") == 0 &&
+	if (o->linked_ms != 0 || o->sent_ms == 0 || !n || !master || !node_is_connected(n))
+		return false;
+	return n->role_fast_at_ms > o->sent_ms && strcmp(n->role_fast.state, "sync") == 0 &&
 	       rdb_can_load(n, master) && full_resync_failures(n) == 0;
 }
 

@@ -33,14 +33,18 @@ static bool is_quiet_period(const struct model *m, const struct node *n, int64_t
 
 static bool has_same_state(const struct info_facts *a, const struct info_facts *b)
 {
-	return a->role == b->role && strcmp(a->run_id, b->run_id) == 0 &&
-	       endpoint_equal(&a->master, &b->master) && a->master_link_up == b->master_link_up &&
-	       a->sync_in_progress == b->sync_in_progress && a->sync_full == b->sync_full &&
-	       a->loading == b->loading && a->connected_slaves == b->connected_slaves &&
-	       strcmp(a->failover_state, b->failover_state) == 0 &&
-	       strcmp(a->paused_reason, b->paused_reason) == 0 &&
-	       a->slot_export_bytes == b->slot_export_bytes &&
-	       (b->keys == a->keys || b->keys >= a->keys / 2);
+	bool has_same_links = endpoint_equal(&a->master, &b->master) &&
+			      a->master_link_up == b->master_link_up &&
+			      a->connected_slaves == b->connected_slaves;
+	bool has_same_transfers = a->sync_in_progress == b->sync_in_progress &&
+				  a->sync_full == b->sync_full && a->loading == b->loading &&
+				  a->slot_export_bytes == b->slot_export_bytes;
+	bool has_same_pause = strcmp(a->failover_state, b->failover_state) == 0 &&
+			      strcmp(a->paused_reason, b->paused_reason) == 0;
+	bool has_kept_keys = b->keys == a->keys || b->keys >= a->keys / 2;
+
+	return a->role == b->role && strcmp(a->run_id, b->run_id) == 0 && has_same_links &&
+	       has_same_transfers && has_same_pause && has_kept_keys;
 }
 
 static bool is_significant(const struct node *n, const struct observation *obs)

@@ -57,6 +57,12 @@ static void check_groups(struct write_set *s, struct given_check *c)
 	s->busy = false;
 }
 
+static bool can_check(const struct write_set *s)
+{
+	return !s->busy && write_set_is_undecided(s) && s->facts.state != LOST_WRITES_GROWING &&
+	       !write_set_has_gap(s);
+}
+
 void given_check_tick(struct write_set *s, int64_t now_ms)
 {
 	const struct key_changes *changes =
@@ -73,9 +79,8 @@ void given_check_tick(struct write_set *s, int64_t now_ms)
 	} else if (transactions != c->transactions) {
 		c->transactions = transactions;
 		c->due_ms = now_ms + QUIET_MS;
-	} else if (c->due_ms != 0 && now_ms >= c->due_ms && !s->busy && write_set_is_undecided(s) &&
-		   transactions > s->own_transactions && s->facts.state != LOST_WRITES_GROWING &&
-		   !write_set_has_gap(s)) {
+	} else if (c->due_ms != 0 && now_ms >= c->due_ms && transactions > s->own_transactions &&
+		   can_check(s)) {
 		*c = (struct given_check){transactions, .buffer = s->buffer,
 					  .rules = conflict_tracker_rules(s->tracker)};
 		s->busy = true;

@@ -206,8 +206,10 @@ static void on_ended(const char *why, void *owner)
 			s->backoff_ms = max_i64(2 * s->backoff_ms, BACKOFF_MS);
 		s->resume_ms = clock_mono_ms() + s->backoff_ms;
 	}
+	bool keeps_failing = s->failures > 0 || s->is_refused;
+
 	if (cause == TAIL_NO_SLOT || cause == TAIL_TOO_SLOW ||
-	    ((s->failures > 0 || s->is_refused) && n && node_says_master(n) && !s->is_final))
+	    (keeps_failing && n && node_says_master(n) && !s->is_final))
 		text_format(s->why, sizeof(s->why), "%s", why);
 }
 

@@ -101,10 +101,11 @@ void write_list_format(const struct app *app, const char *target, enum output_fo
 		const struct write_set *s = write_store_at(app->write_store, i);
 
 		if (s->facts.state == LOST_WRITES_NONE || s->socket_name[0] ||
-		    s->divergence.is_tentative || !is_in_deployment(app, s, target) ||
-		    ((s->facts.state == LOST_WRITES_GROWING ||
-		      s->facts.state == LOST_WRITES_ELSEWHERE) &&
-		     !lost_writes_are_undecided(&s->facts)))
+		    s->divergence.is_tentative || !is_in_deployment(app, s, target))
+			continue;
+		if ((s->facts.state == LOST_WRITES_GROWING ||
+		     s->facts.state == LOST_WRITES_ELSEWHERE) &&
+		    !lost_writes_are_undecided(&s->facts))
 			continue;
 		if (format == FORMAT_JSON)
 			value_add_line(set_value(app, s), out);

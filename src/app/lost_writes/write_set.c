@@ -32,9 +32,11 @@ bool write_set_is_undecided(const struct write_set *s)
 {
 	enum lost_writes_state state = s->facts.state;
 
-	return s->buffer && (state == LOST_WRITES_GROWING || state == LOST_WRITES_ALL_KEPT ||
-			     (state == LOST_WRITES_PARTLY_GONE && s->facts.writes > 0) ||
-			     (state == LOST_WRITES_RESTORED && s->facts.left > 0));
+	if (!s->buffer)
+		return false;
+	return state == LOST_WRITES_GROWING || state == LOST_WRITES_ALL_KEPT ||
+	       (state == LOST_WRITES_PARTLY_GONE && s->facts.writes > 0) ||
+	       (state == LOST_WRITES_RESTORED && s->facts.left > 0);
 }
 
 bool write_set_has_gap(const struct write_set *s)
@@ -89,10 +91,11 @@ static bool totals_show_client_write(const struct write_set *s, const struct gro
 	if (s->deletions > 0 && s->stream->reached <= s->counted_offset &&
 	    (int64_t)s->deletions > fact_add(old->info.expired_keys, old->info.evicted_keys))
 		return true;
-	return (server_acts_as_master(next) && old->copy.busy_polls > 0 &&
-		!deletes_by_itself(old) && old->info.keys > next->info.keys) ||
-	       (g && stray_master_of(s->app->model, g, &stray) && stray.node_id == old->id &&
-		stray.is_far_ahead);
+	if (server_acts_as_master(next) && old->copy.busy_polls > 0 && !deletes_by_itself(old) &&
+	    old->info.keys > next->info.keys)
+		return true;
+	return g && stray_master_of(s->app->model, g, &stray) && stray.node_id == old->id &&
+	       stray.is_far_ahead;
 }
 
 /* Expiry and eviction delete one key per command. */
@@ -131,10 +134,12 @@ static bool finds_client_write(struct write_set *s, const struct node *old)
 		return true;
 	if (buffer_has_client_write(s))
 		return true;
+	bool has_uncounted = s->counted_offset > 0 && s->stream->reached > s->counted_offset &&
+			     s->stream->reached >= s->divergence.offset;
 	/* A resync or a crash reset the counter before a poll could read it. */
-	return s->counted_offset > 0 && s->stream->reached > s->counted_offset &&
-	       s->stream->reached >= s->divergence.offset &&
-	       (held->lineage[0].stream != stream || node_connect_fails(old)) &&
+	bool was_reset = held->lineage[0].stream != stream || node_connect_fails(old);
+
+	return has_uncounted && was_reset &&
 	       (s->was_busy || (g && g->view_count == 0 && !deletes_by_itself(old)));
 }
 
@@ -401,8 +406,9 @@ void write_set_reopen(struct write_set *s)
 	    s->keeper_seen_ms != 0 && clock_mono_ms() - s->keeper_seen_ms > TAKE_OVER_MS &&
 	    (s->facts.state == LOST_WRITES_ELSEWHERE || s->facts.state == LOST_WRITES_GONE);
 
-	if (!s->stream || !s->may_read || s->busy || s->socket_name[0] ||
-	    (s->facts.state != LOST_WRITES_NONE && s->facts.state != LOST_WRITES_ALL_KEPT &&
+	if (!s->stream || !s->may_read || s->busy || s->socket_name[0])
+		return;
+	if ((s->facts.state != LOST_WRITES_NONE && s->facts.state != LOST_WRITES_ALL_KEPT &&
 	     !takes_over) ||
 	    !is_still_master(s, model_node(s->app->model, s->divergence.old_id)))
 		return;

@@ -185,12 +185,15 @@ bool guard_is_running(const struct guard *g)
 
 static bool is_same_progress(const struct journal_progress *a, const struct journal_progress *b)
 {
-	return a->changed == b->changed && a->restored == b->restored && a->asked == b->asked &&
-	       a->repointed == b->repointed && a->has_saved_demotion == b->has_saved_demotion &&
-	       a->paused == b->paused && a->roles == b->roles &&
-	       a->demotion_queued == b->demotion_queued && a->held == b->held &&
-	       a->saw_two_promoted == b->saw_two_promoted && a->offset == b->offset &&
-	       a->demotion_client_id == b->demotion_client_id;
+	bool has_same_settings = a->changed == b->changed && a->restored == b->restored;
+	bool has_same_demotion = a->demotion_queued == b->demotion_queued &&
+				 a->demotion_client_id == b->demotion_client_id &&
+				 a->has_saved_demotion == b->has_saved_demotion;
+	bool has_same_roles = a->asked == b->asked && a->repointed == b->repointed &&
+			      a->roles == b->roles && a->saw_two_promoted == b->saw_two_promoted;
+
+	return has_same_settings && has_same_demotion && has_same_roles && a->paused == b->paused &&
+	       a->held == b->held && a->offset == b->offset;
 }
 
 void guard_update(struct guard *g, const struct journal_progress *progress, bool demotion_is_queued,

@@ -267,6 +267,7 @@ bool failover_discarded(const struct model *m, const struct failover_record *f);
 char *failover_discarded_words(const struct failover_record *f, char out[static FAILOVER_LOSS_BYTES]);
 /* First moment, and the last one known so far. */
 int64_t failover_begin_ms(const struct failover_record *f);
+bool failover_is_of(const struct failover_record *f, const struct group *g);
 int64_t failover_end_ms(const struct failover_record *f);
 /* False if that time of the record is 0, or a gap has distorted its distance from the first step. */
 bool failover_time_is_known(const struct failover_record *f, int64_t at_ms);

@@ -21,7 +21,6 @@ struct failover_record *failover_open(struct model *m, const struct group *g, ui
 /* Dates the promotion of g's master in the newest gap, and records it if no Sentinel's event did. */
 void failover_date_in_gap(struct model *m, const struct group *g, int64_t at_ms, enum failover_origin origin);
 void failover_drop(struct model *m, struct failover_record *f);
-bool failover_is_of(const struct failover_record *f, const struct group *g);
 /* A word of a step. The earliest is the step's time. */
 void failover_note(struct model *m, struct failover_record *f, enum failover_step step, int64_t at_ms);
 /* The new master says so now; the old one may have stepped down before. */
