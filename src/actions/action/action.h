@@ -166,14 +166,12 @@ struct action_kind {
 	enum sheet_state (*awaits)(const struct action *a);
 	/* Replaces action_set_value for a value that is no `param`. May be NULL. */
 	bool (*take_value)(struct action *a, const struct model *m, const char *typed, int64_t now_ms);
-	/* A reply, or its absence. NULL: one OK is followed, or all are counted. */
+	/* The reply to the command or target of that index, or its absence. NULL: action_single_reply. */
 	void (*replied)(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms);
 	/* After OK: looks whether it has come true. Writes stage and outcome when decided. */
 	void (*follow)(struct action *a, const struct model *m, int64_t now_ms);
-	/* Of an action that goes by_commands: the next one that is due, counted in command_count; and the
-	 * answer to that of an index. */
+	/* Of an action that goes by_commands: the next one that is due, counted in command_count. */
 	bool (*next)(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
-	void (*command_replied)(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms);
 	/* Of one that goes by_commands: as action_stop. */
 	bool (*stop)(struct action *a, int64_t now_ms);
 	/* Its next inquiry, also before anything is sent; false: none is due. And the answer, or its absence. */
@@ -389,7 +387,9 @@ bool action_set_main_command(struct action *a, const struct model *m, size_t ind
 void action_describe_commands(struct action *a, const struct model *m);
 /* Names the targets in the dialog. */
 void action_describe_targets(struct action *a, const struct model *m);
-/* For kind->next and kind->command_replied: one command at a time, until the first error. */
+/* For kind->replied: an error ends the action, and OK leads to `follow`. */
+void action_single_reply(struct action *a, const struct action_reply *reply, int64_t now_ms);
+/* For kind->next and kind->replied: one command at a time, until the first error. */
 bool action_next_command(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
 void action_command_replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms);
 

@@ -140,7 +140,7 @@ bool action_conflicts(const struct action *running, const struct action_context 
 		on->node_id == running->on.node_id);
 }
 
-static void single_reply(struct action *a, const struct action_reply *reply, int64_t now_ms)
+void action_single_reply(struct action *a, const struct action_reply *reply, int64_t now_ms)
 {
 	if (reply->answer == ANSWER_OK || reply->answer == ANSWER_REFUSED)
 		a->replied_ms = now_ms;
@@ -155,6 +155,16 @@ static void single_reply(struct action *a, const struct action_reply *reply, int
 	}
 }
 
+static void count_reply(struct action *a, size_t index, const struct action_reply *reply,
+			int64_t now_ms)
+{
+	a->answered++;
+	a->agreed += reply->answer == ANSWER_OK;
+	a->missing += action_reply_is_missing(reply);
+	if (reply->answer == ANSWER_OK && index < a->target_count)
+		a->reply_ms[index] = now_ms;
+}
+
 static void deliver(struct action *a, const struct model *m, size_t index,
 		    const struct action_reply *reply, int64_t now_ms)
 {
@@ -164,22 +174,14 @@ static void deliver(struct action *a, const struct model *m, size_t index,
 		withdrawal_replied(a, index, reply->answer == ANSWER_OK);
 		return;
 	}
-	if (a->by_commands) {
-		if (a->switchover)
-			a->switchover->ops->replied(a, m, index, reply, now_ms);
-		else
-			a->kind->command_replied(a, m, index, reply, now_ms);
-		return;
-	}
-	a->answered++;
-	a->agreed += reply->answer == ANSWER_OK;
-	a->missing += action_reply_is_missing(reply);
-	if (reply->answer == ANSWER_OK && index < a->target_count)
-		a->reply_ms[index] = now_ms;
-	if (a->kind->replied != NULL)
+	if (!a->by_commands)
+		count_reply(a, index, reply, now_ms);
+	if (a->by_commands && a->switchover)
+		a->switchover->ops->replied(a, m, index, reply, now_ms);
+	else if (a->kind->replied)
 		a->kind->replied(a, m, index, reply, now_ms);
 	else
-		single_reply(a, reply, now_ms);
+		action_single_reply(a, reply, now_ms);
 }
 
 void action_replied(struct action *a, const struct model *m, size_t index, enum answer answer,

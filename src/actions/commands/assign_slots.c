@@ -118,6 +118,6 @@ const struct action_kind action_assign_slots = {
     .ask = acl_probe_listed_commands,
     .brief = describe,
     .next = action_next_command,
-    .command_replied = action_command_replied,
+    .replied = action_command_replied,
     .follow = check_progress,
 };

@@ -74,11 +74,12 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms, struct
 	return command_at(a, m, pauses ? 0 : 1, out);
 }
 
-static void command_replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply,
-			    int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms)
 {
 	const struct plan *plan = a->plan;
-	if (index == 0 || index == plan->save_index || reply->answer != ANSWER_OK)
+	if (!a->by_commands)
+		action_single_reply(a, reply, now_ms);
+	else if (index == 0 || index == plan->save_index || reply->answer != ANSWER_OK)
 		action_command_replied(a, m, index > 0, reply, now_ms);
 	else
 		a->answered++;
@@ -290,7 +291,7 @@ const struct action_kind action_bgsave = {
 	.command_at = command_at,
 	.ask = acl_probe_listed_commands,
 	.next = next,
-	.command_replied = command_replied,
+	.replied = replied,
 	.brief = brief,
 	.follow = follow,
 };

@@ -415,5 +415,5 @@ const struct action_kind action_close_slot = {
     .brief = describe,
     .follow = check_progress,
     .next = next,
-    .command_replied = replied,
+    .replied = replied,
 };

@@ -222,6 +222,6 @@ const struct action_kind action_cover_slots = {
     .informed = informed,
     .brief = describe,
     .next = action_next_command,
-    .command_replied = action_command_replied,
+    .replied = action_command_replied,
     .follow = check_progress,
 };

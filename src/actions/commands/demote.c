@@ -564,6 +564,6 @@ const struct action_kind action_demote = {
     .brief = demote_describe,
     .follow = check_progress,
     .next = next,
-    .command_replied = replied,
+    .replied = replied,
     .stop = stop,
 };

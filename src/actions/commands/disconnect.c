@@ -630,7 +630,7 @@ static void replied(struct action *a, const struct model *m, size_t index,
 #define DISCONNECTS                                                                                \
 	.needs_confirm = true, .changes = true, .yields = true, .prepare = prepare,                \
 	.brief = disconnect_describe, .inquire = next_query, .informed = handle_query_reply,       \
-	.next = next, .command_replied = replied
+	.next = next, .replied = replied
 
 const struct action_kind action_disconnect = {
     .name = "disconnect",

@@ -191,6 +191,6 @@ const struct action_kind action_fix = {
     .ask = acl_probe_listed_commands,
     .brief = describe,
     .next = action_next_command,
-    .command_replied = replied,
+    .replied = replied,
     .follow = check_progress,
 };

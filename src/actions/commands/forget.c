@@ -435,5 +435,5 @@ const struct action_kind action_forget = {
     .brief = describe,
     .follow = check_progress,
     .next = next,
-    .command_replied = replied,
+    .replied = replied,
 };

@@ -274,5 +274,5 @@ const struct action_kind action_hot_keys = {
     .inquire = next_query,
     .informed = handle_query_reply,
     .next = next,
-    .command_replied = replied,
+    .replied = replied,
 };

@@ -491,6 +491,6 @@ const struct action_kind action_repoint = {
     .ask = acl_probe_listed_commands,
     .brief = repoint_describe,
     .next = next,
-    .command_replied = replied,
+    .replied = replied,
     .stop = stop,
 };

@@ -190,8 +190,7 @@ static bool toggle_promotion(const struct action *a, const struct model *m,
 	.urgency = URGENCY_PLANNED, .live = true, .yields = true, .prepare = prepare,              \
 	.awaits = newcomer_awaits, .take_value = newcomer_take_value, .brief = newcomer_describe,  \
 	.summarize = newcomer_summarize, .command_at = newcomer_command_at, .next = newcomer_next, \
-	.command_replied = newcomer_command_replied, .follow = newcomer_follow,                    \
-	.stop = newcomer_stop
+	.replied = newcomer_command_replied, .follow = newcomer_follow, .stop = newcomer_stop
 
 const struct action_kind action_add_replica = {
     .name = "add-replica",
