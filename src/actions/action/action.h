@@ -211,9 +211,9 @@ struct action {
 	char subject[NAME_BYTES];
 	char blocked[SENTENCE_BYTES]; /* why not; "" when it can be done */
 	/* bound when the sheet opened; a change stops it from sending */
-	uint32_t old_master_id;
+	uint32_t master_id;             /* the group's master then: a failover replaces it, a demotion keeps it */
 	uint32_t candidate_id;          /* replica that the command names; 0: the server chooses */
-	struct action_bound old_master, candidate, targets[ACTION_TARGETS_MAX];
+	struct action_bound master, candidate, targets[ACTION_TARGETS_MAX];
 	int64_t epoch;
 	uint64_t fingerprint;           /* of whatever else the sheet says that must not change */
 	struct consent *consent;        /* owned; NULL unless kind->changes_roles */

@@ -20,7 +20,7 @@ static void bind_node(struct action_bound *b, const struct model *m, uint32_t id
 
 void action_bind_nodes(struct action *a, const struct model *m)
 {
-	bind_node(&a->old_master, m, a->old_master_id);
+	bind_node(&a->master, m, a->master_id);
 	bind_node(&a->candidate, m, a->candidate_id);
 	for (size_t i = 0; i < a->target_count; i++)
 		bind_node(&a->targets[i], m, a->target_ids[i]);
@@ -51,8 +51,8 @@ static bool bound_holds(const struct action *a, const struct action_bound *b, co
 const struct action_bound *action_broken_bound(const struct action *a, const struct model *m,
 					       enum comparison how)
 {
-	if (!bound_holds(a, &a->old_master, m, how))
-		return &a->old_master;
+	if (!bound_holds(a, &a->master, m, how))
+		return &a->master;
 	if (!bound_holds(a, &a->candidate, m, how))
 		return &a->candidate;
 	for (size_t i = 0; i < a->target_count; i++)
@@ -118,14 +118,14 @@ bool action_compare(struct action *a, const struct model *m, const char *prefix,
 	/* The replica in the dialog, even if another one has a little more of the data by now. */
 	if (a->candidate_id != 0)
 		again->on.node_id = a->candidate_id;
-	else if (a->old_master_id != 0 && model_node_resolve(m, a->on.node_id) == a->old_master_id)
+	else if (a->master_id != 0 && model_node_resolve(m, a->on.node_id) == a->master_id)
 		again->on.node_id = 0; /* who was master then is not chosen now */
 	bool ready = a->kind->prepare(again, m, now_ms);
 	const struct action_bound *broken = action_broken_bound(a, m, how);
 	const char *changed = NULL;
 	char words[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 	action_describe_targets(again, m);
-	if (ready && (again->old_master_id != a->old_master_id))
+	if (ready && (again->master_id != a->master_id))
 		changed = "the master has changed";
 	else if (ready && again->epoch != a->epoch)
 		changed = "the epoch has changed";

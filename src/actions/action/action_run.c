@@ -136,7 +136,7 @@ bool action_conflicts(const struct action *running, const struct action_context 
 	    running->on.setting.scope == SETTING_SCOPE_CLUSTER)
 		return on->deployment_id == running->on.deployment_id;
 	return on->node_id != 0 &&
-	       (on->node_id == running->old_master_id || on->node_id == running->candidate_id ||
+	       (on->node_id == running->master_id || on->node_id == running->candidate_id ||
 		on->node_id == running->on.node_id);
 }
 

@@ -12,7 +12,7 @@ static bool obstacle_may_end(const struct action *a, const struct model *m, int6
 	if (!shown_is_followed(a) || g == NULL || a->may.state == MAY_NO)
 		return false;
 	return a->kind != &action_failover ||
-	       (model_node_resolve(m, g->master_id) == a->old_master_id &&
+	       (model_node_resolve(m, g->master_id) == a->master_id &&
 		!group_failover_running(m, g, now_ms));
 }
 

@@ -287,7 +287,7 @@ void restart_notes_of(const struct model *m, const struct action *a, const struc
 		      bool has_rewritten, struct restart_notes *out)
 {
 	const struct group *g = model_group(m, master->group_id);
-	const struct node *old = model_node(m, a->old_master_id);
+	const struct node *old = model_node(m, a->master_id);
 	char names[SENTENCE_BYTES / 2] = "";
 
 	*out = (struct restart_notes){.has_rewritten = has_rewritten};

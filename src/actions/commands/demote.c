@@ -331,7 +331,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	snprintf(port, sizeof(port), "%u", master->addr.port);
 	const char *const argv[] = {"REPLICAOF", master->addr.host, port};
 	action_set_argv(a, 3, argv);
-	a->old_master_id = master->id;
+	a->master_id = master->id;
 	return can_demote(a, m, n, master);
 }
 
@@ -369,7 +369,7 @@ static bool command_at(const struct action *a, const struct model *m, size_t ind
 	if (++index >= STEP_DOWN_EXEC)
 		return index == STEP_DOWN_EXEC && action_rewrite_policy(a, m) != REWRITE_NEVER &&
 		       ACTION_COMMAND(out, a->target_ids[0], "CONFIG", "REWRITE");
-	step_down_command(a->target_ids[0], &model_node(m, a->old_master_id)->addr, index, out);
+	step_down_command(a->target_ids[0], &model_node(m, a->master_id)->addr, index, out);
 	return true;
 }
 
@@ -430,7 +430,7 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 {
 	struct demotion *d = a->plan;
 	const struct node *old = failover_bound_node(m, a->on.deployment_id, &a->targets[0]);
-	const struct node *master = failover_bound_node(m, a->on.deployment_id, &a->old_master);
+	const struct node *master = failover_bound_node(m, a->on.deployment_id, &a->master);
 
 	if (!old || !master || d->sent ||
 	    a->command_count + STEP_DOWN_COMMANDS >= DEMOTE_COMMANDS_MAX)

@@ -21,7 +21,7 @@ static bool is_polled_since_send(const struct action *a, const struct node *n)
 bool attached_is_linked(const struct action *a, const struct model *m)
 {
 	const struct node *n = failover_bound_node(m, a->on.deployment_id, &a->targets[0]);
-	const struct node *master = failover_bound_node(m, a->on.deployment_id, &a->old_master);
+	const struct node *master = failover_bound_node(m, a->on.deployment_id, &a->master);
 
 	return is_polled_since_send(a, n) && master && server_last_role(n) == ROLE_REPLICA &&
 	       server_was_linked(n) &&
@@ -31,7 +31,7 @@ bool attached_is_linked(const struct action *a, const struct model *m)
 void attached_follow(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = failover_bound_node(m, a->on.deployment_id, &a->targets[0]);
-	const struct node *master = failover_bound_node(m, a->on.deployment_id, &a->old_master);
+	const struct node *master = failover_bound_node(m, a->on.deployment_id, &a->master);
 	char addr[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES],
 	    keys[UNITS_BYTES];
 	char why[REPLICATION_FAULT_BYTES] = "it is not linked";

@@ -78,7 +78,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	cluster_set_subject(a, spare.node);
 	action_set_argv(a, 3, argv);
 	a->target_ids[a->target_count++] = spare.node->id;
-	a->old_master_id = master->id;
+	a->master_id = master->id;
 	return true;
 }
 

@@ -111,7 +111,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		    repoint_obstacle_text(p->obstacle), a->blocked, sizeof(a->blocked));
 		return false;
 	}
-	a->old_master_id = p->monitored_id;
+	a->master_id = p->monitored_id;
 	a->candidate_id = p->master_id;
 	a->epoch = p->epoch;
 	a->fingerprint = fingerprint_of(p);
@@ -362,7 +362,7 @@ static void finish(struct action *a, const struct model *m)
 		text_format(details, sizeof(details),
 			    "; re-pointed %zu Sentinel%s and %zu replica%s", sentinels,
 			    sentinels == 1 ? "" : "s", replicas, replicas == 1 ? "" : "s");
-	else if (a->on.step.intent == INTENT_PROMOTE_ONLY && a->old_master_id != a->candidate_id)
+	else if (a->on.step.intent == INTENT_PROMOTE_ONLY && a->master_id != a->candidate_id)
 		text_format(details, sizeof(details),
 			    ", but writes still fail until the Sentinels name it: type :repoint");
 	append_errors(a, m, is_partial, details);

@@ -395,7 +395,7 @@ static const char *stop_reason(const struct action *a, const struct model *m, co
 			return "the master is down";
 	if (group_failover_running(m, g, now_ms))
 		return "a failover started";
-	if (!action_bound_is(m, &a->old_master, model_node(m, g->master_id)))
+	if (!action_bound_is(m, &a->master, model_node(m, g->master_id)))
 		return "the master has changed";
 	return NULL;
 }

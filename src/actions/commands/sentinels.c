@@ -174,7 +174,7 @@ const struct group *sentinels_prepare(struct action *a, const struct model *m)
 		return NULL;
 	text_format(a->subject, sizeof(a->subject), "%s", g->name);
 	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
-	a->old_master_id = model_node_resolve(m, g->master_id);
+	a->master_id = model_node_resolve(m, g->master_id);
 	if (g->view_count == 0) {
 		a->sheet.confirm[0] = '\0';
 		action_block(a, "no Sentinel watches this master");

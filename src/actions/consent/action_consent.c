@@ -11,14 +11,13 @@
 
 /* --- the servers ------------------------------------------------------------------------------ */
 
-/* In :demote and :replicate, old_master_id is the master that stays. */
 static uint32_t replaced_id(const struct action *a)
 {
 	bool attaches = a->kind == &action_demote || a->kind == &action_replicate;
 
 	if (a->kind->adds_member)
 		return 0;
-	return attaches ? a->target_ids[0] : a->old_master_id;
+	return attaches ? a->target_ids[0] : a->master_id;
 }
 
 /* A mode without loss gives up nothing until the candidate has all writes (steps_require_all_writes). */
@@ -43,11 +42,11 @@ static void add_receivers(struct action *a, const struct model *m)
 /* INFO has only two replication ids, and a newcomer's copy may be several failovers old. */
 static void recall_history(struct action *a, const struct model *m)
 {
-	size_t master = consent_find(a->consent, m, a->old_master_id);
+	size_t master = consent_find(a->consent, m, a->master_id);
 
 	if (master != CONSENT_NONE)
 		data_set_inherit(&a->consent->servers[master].latest.data,
-				 &model_node(m, a->old_master_id)->copy.held);
+				 &model_node(m, a->master_id)->copy.held);
 }
 
 void action_consent_begin(struct action *a, const struct model *m, int64_t now_ms)
@@ -62,7 +61,7 @@ void action_consent_begin(struct action *a, const struct model *m, int64_t now_m
 	a->consent->confirmed_ms = now_ms;
 	a->consent->gives_up_rest = !promises_no_loss(a);
 	consent_add_old_master(a->consent, m, replaced_id(a), candidate_id);
-	consent_add(a->consent, m, a->old_master_id);
+	consent_add(a->consent, m, a->master_id);
 	consent_add(a->consent, m, candidate_id);
 	add_receivers(a, m);
 	if (a->kind->adds_member)
@@ -194,7 +193,7 @@ static uint32_t named_id(const struct action *a, const struct model *m,
 		return a->candidate_id;
 	case NAMES_SHARD:
 		/* The cluster finds it by its node id, so redoubt needs no access to it. */
-		return node_is_hidden(model_node(m, a->old_master_id)) ? 0 : a->old_master_id;
+		return node_is_hidden(model_node(m, a->master_id)) ? 0 : a->master_id;
 	default:
 		return 0;
 	}

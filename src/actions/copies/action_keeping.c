@@ -25,7 +25,7 @@ static bool has_successor(const struct model *m, const struct group *g, const st
 /* Returns the master whose own writes the action discards, or NULL. */
 static const struct node *find_old_master(const struct action *a, const struct model *m)
 {
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 	uint32_t target_id = a->target_ids[0];
 	struct divergence p;
 
@@ -36,7 +36,7 @@ static const struct node *find_old_master(const struct action *a, const struct m
 	}
 	if (a->kind != &action_repoint && !failover_mode_has(a->failover.mode, MODE_SKIPS_SYNC))
 		return NULL;
-	if (!master || a->old_master_id == a->candidate_id)
+	if (!master || a->master_id == a->candidate_id)
 		return NULL;
 	return has_successor(m, model_group(m, a->on.group_id), master) ? master : NULL;
 }

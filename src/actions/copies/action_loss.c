@@ -68,7 +68,7 @@ static void add_outsiders(const struct model *m, const struct group *g, struct o
 static struct overwrite ask_promotion(const struct action *a, const struct model *m,
 				      const struct group *g, const struct node *candidate)
 {
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 	struct data_loss emptied;
 	bool is_failover = a->kind == &action_failover;
 	bool is_rescue = is_failover && master && node_says_master(master) &&
@@ -104,7 +104,7 @@ static struct overwrite ask(const struct action *a, const struct model *m)
 {
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *target = model_node(m, a->target_ids[0]);
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 	const struct node *candidate =
 	    model_node(m, a->candidate_id != 0 ? a->candidate_id : a->failover.effect.candidate_id);
 
@@ -206,7 +206,7 @@ void action_warn_of_relative(const struct action *a, const struct model *m, stru
 	char addr[ENDPOINT_TEXT_BYTES], keys[COPY_TEXT_BYTES];
 
 	if (!candidate || node_says_master(candidate) ||
-	    has_stream_of(m, candidate, model_node(m, a->old_master_id)))
+	    has_stream_of(m, candidate, model_node(m, a->master_id)))
 		return;
 	const struct node *relative = group_relative(m, g, candidate);
 

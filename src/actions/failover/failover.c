@@ -74,7 +74,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return action_block(a, "no master is known: fix what the status line reports first, or add a replica as a target");
 	if (d == NULL)
 		return false;
-	a->old_master_id = model_node_resolve(m, g->master_id);
+	a->master_id = model_node_resolve(m, g->master_id);
 	text_format(a->subject, sizeof(a->subject), "%s", g->name);
 	if (failover_is_elsewhere(m, g, a->blocked))
 		return false;

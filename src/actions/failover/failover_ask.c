@@ -27,9 +27,9 @@ bool failover_ask_sentinel(const struct action *a, const struct model *m, size_t
 	/* What the graceful mode needs at the master, to choose the replica, and for the fence. */
 	if (switchover_is_sentinel(a) && questions > 0) {
 		if (questions == 1)
-			return acl_probe_command(ACL_PROBE_CLIENT_PAUSE, a->old_master_id, out);
+			return acl_probe_command(ACL_PROBE_CLIENT_PAUSE, a->master_id, out);
 		if (questions == 2)
-			return acl_probe_command(ACL_PROBE_REPLICAOF, a->old_master_id, out);
+			return acl_probe_command(ACL_PROBE_REPLICAOF, a->master_id, out);
 		return sentinel_switchover_permission_check(a, questions - 3, out) || sentinel_fence_probe(a, m, out);
 	}
 	if (!target_has_acl(a, m, KIND_SENTINEL))

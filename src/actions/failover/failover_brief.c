@@ -179,7 +179,7 @@ static void brief_no_safe_form(struct action *a, const struct model *m, const st
 /* From 7.0 on, a replica that cannot save panics at its master's first write (server.c:processCommand). */
 static void brief_sick_master(struct action *a, const struct model *m, const struct group *g)
 {
-	const struct node *old = model_node(m, a->old_master_id);
+	const struct node *old = model_node(m, a->master_id);
 	struct availability writes;
 	availability_of_writes_undated(m, g, &writes);
 	if (old == NULL)
@@ -205,7 +205,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	/* Blocked already: nothing of another deployment is said here. */
 	if (d == NULL || d->id != a->on.deployment_id || failover_is_elsewhere(m, g, (char[SENTENCE_BYTES]){ 0 }))
 		return;
-	const struct node *old = model_node(m, a->old_master_id);
+	const struct node *old = model_node(m, a->master_id);
 	a->failover.effect = (struct failover_effect){ .candidate_id = a->failover.effect.candidate_id,
 					    .master_is_reported = !failover_node_is_up(old) && failover_node_serves(m, old) };
 	struct data_loss loss;

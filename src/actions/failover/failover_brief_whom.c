@@ -207,7 +207,7 @@ static void say_safe(struct action *a, enum deployment_kind kind)
  * master's history began: replication.c:masterTryPartialResync. */
 static bool writes_go_on(const struct action *a, const struct model *m)
 {
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 	return !is_safe(a) && failover_node_serves(m, master);
 }
 
@@ -245,7 +245,7 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 		       endpoint_format(&n->addr, addr), units_bytes(r->loss_bytes, bytes), priority,
 		       resync, verdict.text[0] != '\0' ? ", " : "", verdict.text);
 	/* In an outage every replica has lost its link. */
-	if (n->id != a->failover.effect.candidate_id || replica_is_cut_off(m, n) || !server_acts_as_master(model_node(m, a->old_master_id)))
+	if (n->id != a->failover.effect.candidate_id || replica_is_cut_off(m, n) || !server_acts_as_master(model_node(m, a->master_id)))
 		hide_unless_critical(&a->sheet);
 }
 
@@ -328,7 +328,7 @@ static void expect_candidate(struct action *a, const struct model *m, const stru
 {
 	struct forecast crash;
 	uint32_t shown_id = a->failover.effect.candidate_id;
-	bool master_runs = a->failover.effect.master_is_reported || failover_can_demote(m, model_node(m, a->old_master_id));
+	bool master_runs = a->failover.effect.master_is_reported || failover_can_demote(m, model_node(m, a->master_id));
 	if (a->candidate_id == 0 && shown_id != 0 && model_node(m, shown_id) != candidate &&
 	    master_runs && may_still_be_chosen(m, f, shown_id)) {
 		a->failover.effect.is_tie = true;

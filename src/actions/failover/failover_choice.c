@@ -13,7 +13,7 @@ static uint32_t selected_replica(const struct action *a, const struct model *m)
 {
 	const struct node *n = model_node(m, a->on.node_id);
 
-	return n && !n->is_sentinel && n->id != a->old_master_id ? n->id : 0;
+	return n && !n->is_sentinel && n->id != a->master_id ? n->id : 0;
 }
 
 bool failover_next_candidate(const struct action *a, const struct model *m, bool backwards,
@@ -23,7 +23,7 @@ bool failover_next_candidate(const struct action *a, const struct model *m, bool
 	uint32_t ids[FORECAST_REPLICAS_MAX + 1], current = selected_replica(a, m);
 	size_t count = 0, at = 0;
 
-	if (!g || g->member_count < 3 || model_node_resolve(m, g->master_id) != a->old_master_id)
+	if (!g || g->member_count < 3 || model_node_resolve(m, g->master_id) != a->master_id)
 		return false;
 	bool sentinel_chooses = g->view_count > 0 && !switchover_is_direct(a);
 
@@ -36,7 +36,7 @@ bool failover_next_candidate(const struct action *a, const struct model *m, bool
 	for (size_t i = 0; i < g->member_count && count <= FORECAST_REPLICAS_MAX; i++) {
 		uint32_t id = model_node_resolve(m, g->member_ids[i]);
 
-		if (id == a->old_master_id)
+		if (id == a->master_id)
 			continue;
 		if (id == current)
 			at = count;

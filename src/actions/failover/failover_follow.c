@@ -12,7 +12,7 @@
 
 bool failover_is_another(const struct model *m, const struct action *a, const struct node *n)
 {
-	return n != NULL && !action_bound_is(m, &a->old_master, n);
+	return n != NULL && !action_bound_is(m, &a->master, n);
 }
 
 const struct node *failover_bound_node(const struct model *m, uint32_t deployment_id, const struct action_bound *b)
@@ -27,7 +27,7 @@ const struct node *failover_bound_node(const struct model *m, uint32_t deploymen
 const struct node *failover_old_master(const struct action *a, const struct model *m,
 				       uint32_t deployment_id)
 {
-	return failover_bound_node(m, deployment_id, &a->old_master);
+	return failover_bound_node(m, deployment_id, &a->master);
 }
 
 bool failover_says_master_since(const struct node *n, int64_t since_ms)
@@ -165,7 +165,7 @@ static const struct deployment *followed_deployment(const struct action *a, cons
 /* Two deployments that turn out to be one have their groups made anew; a Sentinels' set keeps its name. */
 static const struct group *followed_group(struct action *a, const struct model *m)
 {
-	const struct node *n = model_node(m, a->old_master_id);
+	const struct node *n = model_node(m, a->master_id);
 	const struct deployment *d = n != NULL ? model_deployment(m, n->deployment_id) : NULL;
 	const struct group *g = model_group(m, a->on.group_id);
 	for (size_t i = 0; g == NULL && d != NULL && d->kind == KIND_SENTINEL && i < d->group_count; i++)
@@ -206,7 +206,7 @@ void failover_follow(struct action *a, const struct model *m, int64_t now_ms)
 		failover_follow_sentinel(a, m, g, now_ms);
 	else
 		failover_follow_cluster(a, m, d, g, now_ms);
-	int64_t since_ms = a->failover.promoted_ms != 0 ? node_free_since(m, model_node(m, a->old_master_id), a->sent_ms) : a->sent_ms;
+	int64_t since_ms = a->failover.promoted_ms != 0 ? node_free_since(m, model_node(m, a->master_id), a->sent_ms) : a->sent_ms;
 	if (action_is_over(a) || now_ms - since_ms < a->deadline_ms ||
 	    (d->kind == KIND_CLUSTER && !cluster_switchover_is_done(a)))
 		return;

@@ -50,7 +50,7 @@ bool failover_writes_fail(const struct action *a, const struct model *m)
 
 bool failover_awaits_master(const struct action *a, const struct model *m)
 {
-	return a->on.is_attended && master_is_stalled(m, model_node(m, a->old_master_id));
+	return a->on.is_attended && master_is_stalled(m, model_node(m, a->master_id));
 }
 
 bool failover_can_demote(const struct model *m, const struct node *master)
@@ -71,7 +71,7 @@ bool failover_owes_demotion(const struct action *a)
 /* Finds what would make a graceful switchover fail after the confirmation. */
 static bool check_graceful(struct action *a, const struct model *m, const struct group *g)
 {
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	FOR_EACH_MEMBER(n, m, g)
@@ -88,8 +88,7 @@ static bool prepare(struct action *a, const struct model *m, const struct group 
 	bool is_ready = a->failover.mode->prepare(a, m, g, now_ms);
 
 	if (a->on.is_attended && a->failover.mode->id == FAILOVER_GRACEFUL) {
-		if (failover_awaits_master(a, m) &&
-		    model_node(m, a->old_master_id)->info_at_ms == 0)
+		if (failover_awaits_master(a, m) && model_node(m, a->master_id)->info_at_ms == 0)
 			return action_block(a,
 					    "the master is stalled: waiting for its first reply");
 		is_ready = is_ready && (!a->switchover || check_graceful(a, m, g));
@@ -105,7 +104,7 @@ static struct action *new_trial(const struct action *a, const struct failover_mo
 	trial->kind = a->kind;
 	trial->on = a->on;
 	trial->failover.mode = mode;
-	trial->old_master_id = a->old_master_id;
+	trial->master_id = a->master_id;
 	return trial;
 }
 
@@ -138,7 +137,7 @@ static bool can_prepare(const struct action *a, const struct model *m, const str
 static bool direct_works(const struct action *a, const struct model *m, const struct group *g,
 			 const struct failover_mode *mode, int64_t now_ms)
 {
-	bool can_demote = failover_can_demote(m, model_node(m, a->old_master_id));
+	bool can_demote = failover_can_demote(m, model_node(m, a->master_id));
 
 	return failover_mode_has(mode, MODE_NEEDS_MASTER) == can_demote &&
 	       can_prepare(a, m, g, mode, now_ms);
@@ -196,7 +195,7 @@ static bool sentinels_are_cut_off(const struct action *a, const struct model *m,
 static const struct failover_mode *preselect(const struct action *a, const struct model *m,
 					     const struct group *g, const struct action *usual)
 {
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 	bool lacks_sentinel = g->view_count > 0 && usual->target_count == 0;
 
 	if (failover_offers(a, FAILOVER_DIRECT) &&
@@ -215,7 +214,7 @@ static const struct failover_mode *preselect(const struct action *a, const struc
 
 static bool master_is_sick(const struct action *a, const struct model *m)
 {
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 
 	return master_may_stall(m, master) ||
 	       (server_acts_as_master(master) && failover_writes_fail(a, m));
@@ -259,7 +258,7 @@ bool failover_prepare_mode(struct action *a, const struct model *m, const struct
 	a->failover.mode = choose_usual(a, m, g, wanted, now_ms);
 	if (a->on.is_attended && kind != KIND_CLUSTER)
 		consider_direct_modes(a, m, g, failover_mode_find(kind, wanted), now_ms);
-	if (a->on.is_attended && master_may_stall(m, model_node(m, a->old_master_id)))
+	if (a->on.is_attended && master_may_stall(m, model_node(m, a->master_id)))
 		a->failover.stall_allowance_ms = STALL_ALLOWANCE_MS;
 	return a->failover.mode && prepare(a, m, g, now_ms);
 }
@@ -274,7 +273,7 @@ static const struct failover_mode *try_mode(const struct action *a, const struct
 
 	trial->on = *on;
 	bool works = action_would_work(trial, m, now_ms) && trial->failover.mode->id == on->mode &&
-		     trial->old_master_id == a->old_master_id;
+		     trial->master_id == a->master_id;
 	const struct failover_mode *mode = works ? trial->failover.mode : NULL;
 
 	action_free(trial);

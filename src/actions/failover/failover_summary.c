@@ -372,7 +372,7 @@ void failover_summarize(const struct action *a, const struct model *m, int64_t n
 	    .d = model_deployment(m, a->on.deployment_id),
 	    .g = model_group(m, a->on.group_id),
 	    .now_ms = now_ms,
-	    .master = model_node(m, a->old_master_id),
+	    .master = model_node(m, a->master_id),
 	    .candidate = model_node(m, a->failover.effect.candidate_id),
 	};
 

@@ -41,7 +41,7 @@ static bool was_replaced(const struct pending_demotion *p, const struct action *
 		return false;
 	if (node_says_replica(master))
 		return true;
-	return current && current != master && current != model_node(m, a->old_master_id);
+	return current && current != master && current != model_node(m, a->master_id);
 }
 
 /* A flush has an event only from 100 keys on. Keys with a TTL vanish without one. */
@@ -117,7 +117,7 @@ static void note_servers(struct pending_demotion *p, const struct node *old,
 enum demotion_verdict pending_demotion_judge(struct pending_demotion *p, struct action *failover,
 					     const struct model *m, int64_t now_ms)
 {
-	const struct node *old = model_node(m, failover->old_master_id);
+	const struct node *old = model_node(m, failover->master_id);
 	const struct node *master = pending_demotion_master(failover, m);
 
 	action_consent_observe(failover, m);

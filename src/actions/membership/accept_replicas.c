@@ -14,7 +14,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
 	if (!redundancy_can_count(m, g))
 		return action_block(a, "its replicas cannot be counted until its master answers");
-	a->old_master_id = a->target_ids[a->target_count++] = g->master_id;
+	a->master_id = a->target_ids[a->target_count++] = g->master_id;
 	a->fingerprint = (uint64_t)redundancy_healthy(m, g);
 	return true;
 }

@@ -159,7 +159,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	a->on.group_id = g->id;
 	if (!check_group(a, m, g, now_ms))
 		return false;
-	a->old_master_id = a->target_ids[a->target_count++] = working_master(m, g)->id;
+	a->master_id = a->target_ids[a->target_count++] = working_master(m, g)->id;
 	text_format(a->whom, sizeof(a->whom), "%s", a->subject[0] ? a->subject : "a new server");
 	if (!name_master(a, m, g, working_master(m, g)))
 		return false;

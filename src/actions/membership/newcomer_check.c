@@ -17,7 +17,7 @@
 bool newcomer_follows_master(const struct action *a, const struct model *m)
 {
 	const struct newcomer *p = a->plan;
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 	const struct info_facts *f = &p->server.info;
 
 	return f->role == ROLE_REPLICA && master &&
@@ -35,10 +35,9 @@ const struct node *newcomer_cluster_member(const struct action *a, const struct 
 
 bool newcomer_gets_data_of(const struct action *a, const struct model *m, const struct node *n)
 {
-	if (newcomer_attaches(a) && n->id == a->old_master_id)
+	if (newcomer_attaches(a) && n->id == a->master_id)
 		return true;
-	bool starts_shard =
-	    !newcomer_attaches(a) || !node_has_slots(model_node(m, a->old_master_id));
+	bool starts_shard = !newcomer_attaches(a) || !node_has_slots(model_node(m, a->master_id));
 
 	return starts_shard && node_has_slots(n) && n->info_at_ms != 0;
 }
@@ -102,7 +101,7 @@ static bool is_stale_replica(const struct action *a, const struct model *m)
 	const struct newcomer *p = a->plan;
 
 	return !newcomer_follows_master(a, m) &&
-	       info_is_unlinked_copy_of(&p->server.info, &model_node(m, a->old_master_id)->info);
+	       info_is_unlinked_copy_of(&p->server.info, &model_node(m, a->master_id)->info);
 }
 
 static bool check_replication(struct action *a, const struct model *m)
@@ -163,7 +162,7 @@ static const char *reason_to_keep_keys(const struct action *a, const struct mode
 	if (is_stale_replica(a, m) && answer_allows_resync(member))
 		return NULL;
 	if (is_stale_replica(a, m) &&
-	    info_has_more_keys(&p->server.info, &model_node(m, a->old_master_id)->info))
+	    info_has_more_keys(&p->server.info, &model_node(m, a->master_id)->info))
 		return "the master has fewer, so it may be a restored copy";
 	/* A listed member at port 0 is a switchover's leftover, and the plan asks for no backup. */
 	bool is_leftover = member && member->group_id == a->on.group_id &&
@@ -180,7 +179,7 @@ static bool check_data(struct action *a, const struct model *m)
 	const struct newcomer *p = a->plan;
 	const struct info_facts *f = &p->server.info;
 	struct consent_answer answer =
-	    action_may_change(a, m, CHANGE_FOLLOW, NEWCOMER_ID, a->old_master_id);
+	    action_may_change(a, m, CHANGE_FOLLOW, NEWCOMER_ID, a->master_id);
 	const char *reason = reason_to_keep_keys(a, m);
 	char keys[UNITS_BYTES], obstacle[CONSENT_TEXT_BYTES];
 
@@ -233,7 +232,7 @@ static bool check_commands(struct action *a)
 bool newcomer_is_fit(struct action *a, const struct model *m)
 {
 	const struct newcomer *p = a->plan;
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 
 	if (!master)
 		return action_block(a, "the master has left");

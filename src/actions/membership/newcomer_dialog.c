@@ -203,7 +203,7 @@ static void ask_for_address(struct action *a, const struct model *m)
 void newcomer_describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct newcomer *p = a->plan;
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 
 	(void)now_ms;
 	if (!has_address(a) && a->blocked[0] == '\0')
@@ -268,7 +268,7 @@ static void summarize_choices(const struct action *a, const struct model *m,
 	out->candidate_label = "master";
 	if (out->can_choose)
 		text_format(out->candidate, sizeof(out->candidate), "%s",
-			    node_short_name(m, model_node(m, a->old_master_id)));
+			    node_short_name(m, model_node(m, a->master_id)));
 }
 
 static void summarize_progress(const struct action *a, struct sheet_summary *out)
@@ -283,7 +283,7 @@ static void summarize_progress(const struct action *a, struct sheet_summary *out
 void newcomer_summarize(const struct action *a, const struct model *m, int64_t now_ms,
 			struct sheet_summary *out)
 {
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 	const struct group *g = model_group(m, a->on.group_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 

@@ -144,7 +144,7 @@ static void read_setting(struct action *a, const struct model *m, enum newcomer_
 	if (query == QUERY_MASTERUSER)
 		p->has_masteruser = value->len > 0;
 	else if (query == QUERY_MASTERAUTH)
-		p->login = judge_login(p, model_node(m, a->old_master_id), value);
+		p->login = judge_login(p, model_node(m, a->master_id), value);
 	else if (query == QUERY_PROMOTION)
 		p->is_never_promoted = reply_is(value, p->is_cluster ? "yes" : "0");
 	else if (query == QUERY_READ_ONLY)

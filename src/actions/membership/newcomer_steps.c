@@ -19,7 +19,7 @@ static bool has_met_master(const struct action *a, const struct model *m)
 {
 	const struct newcomer *p = a->plan;
 	const struct node *member = newcomer_cluster_member(a, m);
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 
 	return p->peers.knows_master && member && master &&
 	       node_listing_of(m, master, member) == LISTED_REACHED;
@@ -130,7 +130,7 @@ void newcomer_abort(struct action *a, enum action_stage stage, const char *why)
 static bool master_holds(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = model_group(m, a->on.group_id);
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 
 	if (!master || !node_answers(master))
 		return action_block(a, "the master no longer answers");
@@ -163,7 +163,7 @@ bool newcomer_next(struct action *a, const struct model *m, int64_t now_ms,
 	if (step == JOIN_ATTACH && p->is_cluster && !p->peers.knows_master)
 		return false;
 	if (step <= JOIN_ATTACH)
-		p->full_resyncs = model_node(m, a->old_master_id)->info.sync_full;
+		p->full_resyncs = model_node(m, a->master_id)->info.sync_full;
 	p->step = step;
 	a->command_count += step != JOIN_VERIFY;
 	return newcomer_step_command(p, step, out);

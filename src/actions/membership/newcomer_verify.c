@@ -264,7 +264,7 @@ static void follow_node(struct action *a, const struct model *m, int64_t now_ms)
 void newcomer_follow(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct newcomer *p = a->plan;
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 	bool is_overdue = now_ms - max_i64(a->sent_ms, a->replied_ms) > CONNECT_MS;
 
 	if (p->listed_ms == 0 && newcomer_cluster_member(a, m))

@@ -16,7 +16,7 @@
 enum action_urgency preflight_urgency(const struct action *a, const struct model *m)
 {
 	const struct group *g = model_group(m, a->on.group_id);
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 	struct data_loss loss;
 
 	if (a->kind != &action_failover)
@@ -50,7 +50,7 @@ size_t preflight_servers(const struct action *a, const struct model *m,
 			 struct preflight_server out[static PREFLIGHT_SERVERS_MAX])
 {
 	const struct group *g = model_group(m, a->on.group_id);
-	size_t count = add_server(out, 0, model_node(m, a->old_master_id));
+	size_t count = add_server(out, 0, model_node(m, a->master_id));
 
 	count = add_server(out, count, model_node(m, a->candidate_id));
 	for (size_t i = 0; i < a->target_count; i++)
@@ -123,7 +123,7 @@ static bool is_node(const struct check *c, const struct node *n, uint32_t id)
 /* True if the action can change the server's role. Other members only get a new master. */
 static bool is_involved(const struct check *c, const struct node *n)
 {
-	return c->a->kind != &action_failover || is_node(c, n, c->a->old_master_id) ||
+	return c->a->kind != &action_failover || is_node(c, n, c->a->master_id) ||
 	       failover_may_promote(c->a, c->m, n);
 }
 
@@ -153,10 +153,10 @@ static void check_logins(const struct check *c)
 		if (!n || !s->login_error)
 			continue;
 		/* A cluster's replica makes its master pause over the cluster bus. */
-		if (c->a->on.is_attended && n->member && is_node(c, n, c->a->old_master_id) &&
+		if (c->a->on.is_attended && n->member && is_node(c, n, c->a->master_id) &&
 		    master_lacks_connections(n))
 			continue;
-		bool is_essential = is_node(c, n, c->a->old_master_id) ||
+		bool is_essential = is_node(c, n, c->a->master_id) ||
 				    is_node(c, n, c->a->candidate_id) ||
 				    is_node(c, n, c->a->target_ids[0]);
 		/* Any Sentinel that redoubt polls can become the leader. */
@@ -198,7 +198,7 @@ static enum busy_cost cost_of_fork(const struct check *c, const struct node *n)
 {
 	if (node_version_from(n, 7, 2))
 		return COST_SLOWER;
-	if (is_node(c, n, c->a->old_master_id))
+	if (is_node(c, n, c->a->master_id))
 		return COST_CLIENTS_HANG;
 	return switchover_is_sentinel(c->a) ? COST_READERS_HANG : COST_SLOWER;
 }
@@ -236,7 +236,7 @@ static void check_fence(const struct check *c, const struct node *n)
 
 static void check_switchover(const struct check *c)
 {
-	const struct node *master = model_node(c->m, c->a->old_master_id);
+	const struct node *master = model_node(c->m, c->a->master_id);
 	bool is_resharding = master && slots_are_migrating_at(c->m, master);
 
 	check_logins(c);

@@ -89,7 +89,7 @@ static bool has_reliable_unpause(const struct node *master)
 static const struct node *eligible_master(const struct action *a, const struct model *m,
 					  const char **why)
 {
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 
 	*why = NULL;
 	if (!master || !a->switchover || (!node_answers(master) && !failover_awaits_master(a, m)))
@@ -120,7 +120,7 @@ bool cluster_switchover_permission_check(const struct action *a, const struct mo
 static bool cluster_switchover_permission_replied(struct action *a,
 						  const struct action_reply *reply)
 {
-	bool is_client_check = a->may.node_id == a->old_master_id &&
+	bool is_client_check = a->may.node_id == a->master_id &&
 			       strncmp(a->may.command, "CLIENT ", strlen("CLIENT ")) == 0;
 
 	if (!is_client_check)
@@ -298,7 +298,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 	const struct node *new = failover_bound_node(m, a->on.deployment_id, &a->candidate);
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
 	int64_t limit_ms =
-	    failover_hand_over_ms(m, a->candidate_id, a->old_master_id) + TIMEOUT_MARGIN_MS;
+	    failover_hand_over_ms(m, a->candidate_id, a->master_id) + TIMEOUT_MARGIN_MS;
 	bool promoted = failover_says_master_since(new, a->sent_ms);
 	/* The timeout applies only after a reply: a silent replica may still start the failover. */
 	bool gave_up = !promoted && a->replied_ms != 0 && now_ms - a->replied_ms > limit_ms;

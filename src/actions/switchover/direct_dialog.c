@@ -36,7 +36,7 @@ void direct_switchover_describe(struct action *a, const struct model *m)
 		a->failover.effect.pause_ms =
 		    steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS);
 	if (a->failover.mode == &mode_direct_takeover)
-		describe_takeover(a, model_node(m, a->old_master_id));
+		describe_takeover(a, model_node(m, a->master_id));
 	else
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "no guard",
 			       "if redoubt dies midway, writes fail until you follow the recovery "

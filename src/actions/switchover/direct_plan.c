@@ -57,8 +57,8 @@ static bool check_candidate(struct action *a, const struct model *m, const struc
 		return action_block(a, "%s is loading its data", ADDRESS(n));
 	if (ranking_is_barred(n))
 		return action_block(a, "%s has replica-priority 0", ADDRESS(n));
-	if (a->failover.mode == &mode_direct && (n->upstream_id != a->old_master_id ||
-						 !server_is_linked(n) || replica_is_cut_off(m, n)))
+	if (a->failover.mode == &mode_direct &&
+	    (n->upstream_id != a->master_id || !server_is_linked(n) || replica_is_cut_off(m, n)))
 		return action_block(a, FAILOVER_CUT_OFF, ADDRESS(n));
 	return true;
 }
@@ -76,7 +76,7 @@ static bool check_members(struct action *a, const struct model *m, const struct 
 		if (n->also_listed_in != 0)
 			return action_block(a, "%s may belong to another replication group",
 					    ADDRESS(n));
-		if (n->id != a->old_master_id && server_acts_as_master(n))
+		if (n->id != a->master_id && server_acts_as_master(n))
 			return action_block(a, "%s is a master too: type :demote first",
 					    ADDRESS(n));
 		if (node_answers(n) && !action_check_address(a, m, candidate, n))
@@ -227,7 +227,7 @@ static const struct node *choose_candidate(const struct action *a, const struct 
 {
 	const struct node *n = model_node(m, a->on.node_id);
 
-	if (n && !n->is_sentinel && n->id != a->old_master_id)
+	if (n && !n->is_sentinel && n->id != a->master_id)
 		return n;
 	return ranking_candidate(
 	    m, g, a->failover.loses_writes ? RANK_FOR_RECOVERY : RANK_FOR_SWITCHOVER);
@@ -251,7 +251,7 @@ bool direct_switchover_plan(struct action *a, const struct model *m, const struc
 {
 	size_t room = COMMANDS_FOR_MASTER + g->member_count + COMMANDS_PER_SENTINEL * g->view_count;
 	struct direct_switchover *d = mem_alloc(sizeof(*d) + room * sizeof(d->commands[0]));
-	const struct node *master = model_node(m, a->old_master_id);
+	const struct node *master = model_node(m, a->master_id);
 
 	(void)now_ms;
 	switchover_new(a, &direct_switchover_ops, &d->run)->direct = d;

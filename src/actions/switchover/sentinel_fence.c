@@ -34,11 +34,11 @@ static bool probe_command(const struct action *a, struct action_command *out)
 {
 	switch (a->switchover->fence.probes) {
 	case 0:
-		return acl_probe_command(ACL_PROBE_CONFIG_SET, a->old_master_id, out);
+		return acl_probe_command(ACL_PROBE_CONFIG_SET, a->master_id, out);
 	case 1:
-		return acl_probe_command(ACL_PROBE_REPLCONF, a->old_master_id, out);
+		return acl_probe_command(ACL_PROBE_REPLCONF, a->master_id, out);
 	case FENCE_PROBES - 1:
-		return ACTION_COMMAND(out, a->old_master_id, "CONFIG", "GET", "min-replicas-*");
+		return ACTION_COMMAND(out, a->master_id, "CONFIG", "GET", "min-replicas-*");
 	default:
 		return false;
 	}
@@ -56,7 +56,7 @@ static bool fences_scripts(const struct node *n)
 
 bool sentinel_fence_probe(const struct action *a, const struct model *m, struct action_command *out)
 {
-	const struct node *old = model_node(m, a->old_master_id);
+	const struct node *old = model_node(m, a->master_id);
 
 	return a->switchover->fence.why[0] == '\0' && old && fences_scripts(old) &&
 	       old->config_refused == ERROR_NONE && probe_command(a, out);
@@ -141,7 +141,7 @@ static const char *obstacle(const struct action *a, const struct node *old)
 
 void sentinel_fence_describe(struct action *a, const struct model *m)
 {
-	const char *why = obstacle(a, model_node(m, a->old_master_id));
+	const char *why = obstacle(a, model_node(m, a->master_id));
 
 	if (a->refusal) /* a refused action sends no probes */
 		return;
@@ -164,12 +164,12 @@ static void fence_command(const struct action *a, int64_t value, struct action_c
 	char text[24];
 
 	snprintf(text, sizeof(text), "%lld", (long long)value);
-	ACTION_COMMAND(out, a->old_master_id, "CONFIG", "SET", FENCE_SETTING, text);
+	ACTION_COMMAND(out, a->master_id, "CONFIG", "SET", FENCE_SETTING, text);
 }
 
 void sentinel_fence_describe_command(struct action *a, const struct model *m, bool is_restore)
 {
-	const struct node *old = model_node(m, a->old_master_id);
+	const struct node *old = model_node(m, a->master_id);
 	struct action_command c;
 
 	if (obstacle(a, old) || good_replicas(a, old) <= a->switchover->fence.before)
@@ -183,7 +183,7 @@ void sentinel_fence_describe_command(struct action *a, const struct model *m, bo
 void sentinel_fence_plan(struct action *a, const struct model *m)
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
-	const struct node *old = model_node(m, a->old_master_id);
+	const struct node *old = model_node(m, a->master_id);
 
 	s->fence_obstacle = a->switchover->fence.is_promised ? obstacle(a, old) : NULL;
 	if (obstacle(a, old) || good_replicas(a, old) <= a->switchover->fence.before)
@@ -195,7 +195,7 @@ void sentinel_fence_plan(struct action *a, const struct model *m)
 bool sentinel_fence_still_fits(const struct action *a, const struct model *m)
 {
 	return a->switchover->fence.replicas == 0 ||
-	       a->switchover->fence.replicas == good_replicas(a, model_node(m, a->old_master_id));
+	       a->switchover->fence.replicas == good_replicas(a, model_node(m, a->master_id));
 }
 
 /*

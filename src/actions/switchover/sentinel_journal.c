@@ -31,7 +31,7 @@ void sentinel_switchover_journal(struct action *a, const struct model *m, const 
 	sentinel_switchover_begin(a, m, g, now_ms);
 	sentinel_fence_plan(a, m);
 	if (s->fence == FENCE_PLANNED)
-		journal_add_setting(j, a->old_master_id, SETTING_FENCE, a->switchover->fence.before,
+		journal_add_setting(j, a->master_id, SETTING_FENCE, a->switchover->fence.before,
 				    a->switchover->fence.replicas);
 	for (size_t i = 0; i < s->target.count; i++) {
 		const struct priority_change *c = &s->target.changes[i];
@@ -59,7 +59,7 @@ static void record_settings(const struct action *a, struct journal *j)
 				       !s->timeout.changed);
 	if (s->fence >= FENCE_RAISING)
 		journal_record_setting(
-		    j, a->old_master_id, SETTING_FENCE,
+		    j, a->master_id, SETTING_FENCE,
 		    s->fence == FENCE_LOWERED &&
 			(j->progress.has_saved_demotion || j->progress.asked == 0 || is_untouched));
 }

@@ -66,7 +66,7 @@ bool sentinel_switchover_plan(struct action *a, const struct model *m, const str
 	struct sentinel_switchover *s = mem_alloc(sizeof(*s));
 
 	*s = (struct sentinel_switchover){.sentinel_id = a->target_ids[0]};
-	steps_init(&s->run, model_node(m, a->old_master_id), pause_limit(g));
+	steps_init(&s->run, model_node(m, a->master_id), pause_limit(g));
 	switchover_new(a, &sentinel_switchover_ops, &s->run)->sentinel = s;
 	a->by_commands = true;
 	sentinel_timeout_plan(&s->timeout, group_view_of(m, g, a->target_ids[0]));
@@ -90,7 +90,7 @@ bool sentinel_switchover_command(const struct action *a, const struct model *m,
 	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *old = model_node(m, s->run.old_id);
 	const struct endpoint parking =
-	    step_down_parking_address(old ? &old->addr : &a->old_master.addr);
+	    step_down_parking_address(old ? &old->addr : &a->master.addr);
 
 	if (stage == SWITCH_PAUSE)
 		steps_pause_command(&s->run, out);

@@ -97,7 +97,7 @@ bool standalone_follow_up_at(const struct action *a, const struct model *m, size
 void standalone_find_masters(struct action *a, const struct model *m)
 {
 	struct standalone_switchover *t = a->switchover->standalone;
-	const struct node *old = failover_bound_node(m, a->on.deployment_id, &a->old_master);
+	const struct node *old = failover_bound_node(m, a->on.deployment_id, &a->master);
 	const struct node *new = failover_bound_node(m, a->on.deployment_id, &a->candidate);
 
 	t->run.old_id = old ? old->id : 0;

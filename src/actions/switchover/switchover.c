@@ -65,7 +65,7 @@ bool switchover_journal(struct action *a, const struct model *m, int64_t now_ms,
 			struct journal *out)
 {
 	const struct group *g = model_group(m, a->on.group_id);
-	const struct node *old = model_node(m, a->old_master_id);
+	const struct node *old = model_node(m, a->master_id);
 
 	if (!g || !old || old->is_hidden || !switchover_is_graceful(a))
 		return false;

@@ -141,7 +141,7 @@ static void watch_dialog(struct app *app, struct action *a)
 	if ((a->id != id || a->shown.changed_ms != changed_ms) && app->ui != NULL)
 		app->screen->action_changed(app->ui, a);
 	if (a->id != id ||
-	    (a->may.is_deferred && node_is_connected(model_node(app->model, a->old_master_id))))
+	    (a->may.is_deferred && node_is_connected(model_node(app->model, a->master_id))))
 		app_action_ask(app, a);
 }
 

@@ -110,7 +110,7 @@ static void extend_timeouts(struct app *app, const struct action *a)
 	if (action_is_over(a) || a->refusal != NULL || app->watch == NULL)
 		return;
 	if (failover_mode_has(a->failover.mode, MODE_NEEDS_MASTER) && a->failover.stall_allowance_ms > 0)
-		watch_extend_timeout(app->watch, a->old_master_id, a->failover.stall_allowance_ms);
+		watch_extend_timeout(app->watch, a->master_id, a->failover.stall_allowance_ms);
 	if (g == NULL || !switchover_is_direct(a) || a->stage == ACTION_NONE || a->suspended)
 		return;
 	for (size_t i = 0; i < g->view_count; i++)

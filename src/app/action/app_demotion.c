@@ -63,7 +63,7 @@ static void demote(struct app *app, struct app_action *slot, const struct node *
 		return;
 	a->files_choice = slot->action->files_choice;
 	if (a->target_ids[0] == on->node_id &&
-	    model_node(app->model, a->old_master_id) ==
+	    model_node(app->model, a->master_id) ==
 		pending_demotion_master(slot->action, app->model))
 		app_action_send(app, a);
 	app_action_close(app, a);
@@ -99,8 +99,8 @@ static void give_up(struct app *app, struct app_action *slot, const char *outcom
 
 	slot->demotion.is_over = true;
 	text_format(facts.name, sizeof(facts.name), "%s", action_demote.name);
-	endpoint_format(&slot->action->old_master.addr, facts.subject);
-	app_tell_action(app, model_node_resolve(app->model, slot->action->old_master_id), &facts);
+	endpoint_format(&slot->action->master.addr, facts.subject);
+	app_tell_action(app, model_node_resolve(app->model, slot->action->master_id), &facts);
 }
 
 static void end_unsafe(struct app *app, struct app_action *slot)
@@ -111,13 +111,12 @@ static void end_unsafe(struct app *app, struct app_action *slot)
 		    slot->demotion.pending.why);
 	give_up(app, slot, outcome);
 	app_notice(app, HEALTH_WARNING, "%s will not be demoted: %s",
-		   endpoint_format(&slot->action->old_master.addr, addr),
-		   slot->demotion.pending.why);
+		   endpoint_format(&slot->action->master.addr, addr), slot->demotion.pending.why);
 }
 
 static void follow_old_master(struct app *app, struct app_action *slot)
 {
-	const struct node *old = model_node(app->model, slot->action->old_master_id);
+	const struct node *old = model_node(app->model, slot->action->master_id);
 	enum demotion_verdict verdict = pending_demotion_judge(
 	    &slot->demotion.pending, slot->action, app->model, clock_mono_ms());
 
@@ -133,12 +132,11 @@ static void follow_old_master(struct app *app, struct app_action *slot)
 static void follow_rescue(struct app *app, struct app_action *slot)
 {
 	struct action *a = slot->action;
-	const struct node *old = model_node(app->model, a->old_master_id);
+	const struct node *old = model_node(app->model, a->master_id);
 
 	action_consent_observe(a, app->model);
-	if (old &&
-	    action_may_change(a, app->model, CHANGE_FOLLOW, a->old_master_id, a->new_master_id)
-		    .verdict == CONSENT_GIVEN)
+	if (old && action_may_change(a, app->model, CHANGE_FOLLOW, a->master_id, a->new_master_id)
+			   .verdict == CONSENT_GIVEN)
 		demote(app, slot, old);
 }
 
@@ -169,7 +167,7 @@ void app_demotion_detach(struct app *app)
 
 		if (app_demotion_is_pending(slot) && !slot->demotion.file)
 			slot->demotion.file =
-			    demotion_file_create(a->id, model_node(app->model, a->old_master_id),
+			    demotion_file_create(a->id, model_node(app->model, a->master_id),
 						 pending_demotion_master(a, app->model));
 	}
 }
@@ -194,7 +192,7 @@ const struct endpoint *app_demotion_shown(const struct app *app, uint32_t deploy
 	size_t slot = find_slot(app, deployment_id);
 
 	if (slot < APP_ACTIONS_MAX)
-		return &app->actions[slot].action->old_master.addr;
+		return &app->actions[slot].action->master.addr;
 	return detached_demotions_find(app->detached_demotions, app->model, deployment_id);
 }
 

@@ -156,7 +156,7 @@ static void print_start(struct run *r, const struct action *a)
 		    mode ? "; sending " : "", s->command, s->target);
 	run_print(r,
 		  a->kind == &action_failover || a->kind == &action_repair ? RUN_START : RUN_STEP,
-		  a->old_master_id, text);
+		  a->master_id, text);
 }
 
 void run_print_progress(struct run *r, struct app_action *slot)

@@ -58,7 +58,7 @@ static void begin_round(struct newcomer_link *n)
 	if (n->action_id != 0 || !link_is_up(n->link) || !newcomer_needs_connection(a))
 		return;
 	if (a->sheet.state == SHEET_ASKS)
-		n->access.master_login = watch_login(n->app->watch, a->old_master_id);
+		n->access.master_login = watch_login(n->app->watch, a->master_id);
 	unsigned queries = newcomer_begin_round(a, &n->access, clock_mono_ms());
 
 	n->action_id = a->id;

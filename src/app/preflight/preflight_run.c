@@ -396,7 +396,7 @@ static void connect_to(struct preflight_run *run, struct peer *p)
 		text_format(p->error, sizeof(p->error), "%s", p->server->login_error);
 		p->server->login_error = p->error;
 	}
-	bool is_master = n->id == run->action->old_master_id;
+	bool is_master = n->id == run->action->master_id;
 	bool is_awaited = is_master && run->urgency == URGENCY_PLANNED &&
 			  run->action->failover.stall_allowance_ms > 0;
 

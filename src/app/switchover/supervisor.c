@@ -212,7 +212,7 @@ static void find_routes(struct supervisor *s, bool only_reachable)
 	for (size_t i = 0; i < s->journal.node_count; i++) {
 		const struct node *n = model_node(app->model, s->journal.nodes[i].node_id);
 
-		if (n && only_reachable && n->id == s->action->old_master_id &&
+		if (n && only_reachable && n->id == s->action->master_id &&
 		    (info_loads_files(&n->info) || master_runs_script(n)))
 			continue; /* the result reports that it is demoted later */
 		if (n &&

@@ -96,7 +96,7 @@ static void moving_address_is_another_master(void **state)
 	struct action *idle = open_on(&w, &action_failover, 21001);
 	struct action *a = open_with_failover(&w, 21001);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
-	assert_int_equal(a->old_master_id, vip);
+	assert_int_equal(a->master_id, vip);
 	action_sent(a, w.now);
 	assert_true(action_next(a, w.m, w.now, &c));
 	assert_string_equal(c.argv[0], "FAILOVER");

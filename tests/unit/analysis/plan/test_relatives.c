@@ -124,7 +124,7 @@ static void demote_works_on_either_master(void **state)
 
 		assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 		assert_int_equal(a->target_ids[0], outage_node(&o, i)->id);
-		assert_int_equal(a->old_master_id, outage_node(&o, 1 - i)->id);
+		assert_int_equal(a->master_id, outage_node(&o, 1 - i)->id);
 		assert_true(action_overwrites(a));
 		action_free(a);
 	}
