@@ -66,6 +66,12 @@ void ui_load_leave_replica(struct ui *ui)
 	ui_all_stale(ui);
 }
 
+/* Not while a menu or dialog refers to the shown master. */
+static bool may_switch_master(const struct ui *ui)
+{
+	return !ui->load.is_chosen && !ui->menu && !ui->dialog.action && !ui->frozen && !ui->past;
+}
+
 void ui_load_select_master(struct ui *ui, const struct judged *judged)
 {
 	struct ui_load *load = &ui->load;
@@ -84,9 +90,7 @@ void ui_load_select_master(struct ui *ui, const struct judged *judged)
 		load->group_id = (uint32_t)masters->list.selected_id;
 		load->is_chosen = true;
 	}
-	/* Do not switch masters while a menu or dialog refers to the shown master. */
-	if (!load->is_chosen && !ui->menu && !ui->dialog.action && !ui->frozen && !ui->past &&
-	    judged && judged->deployment_id == c.deployment_id &&
+	if (may_switch_master(ui) && judged && judged->deployment_id == c.deployment_id &&
 	    load_explains(judged->verdict.lead.kind))
 		load->group_id = judged->verdict.lead.group_id;
 	list_select_id(&masters->list, load->group_id);

@@ -57,8 +57,7 @@ static void add_drain(const struct ui *ui, struct action_menu *am, bool selected
 	if (am->menu.count == MENU_ENTRIES_MAX || n == NULL || !endpoint_is_set(&n->addr))
 		return;
 	*e = (struct menu_entry){ .name = DRAIN, .label = "Drain its host",
-				  .help = "before a reboot: switch every master on this host over to another host",
-				  .needs_confirm = true };
+				  .help = "before a reboot: switch every master on this host over to another host" };
 	text_format(e->command, sizeof(e->command), "a switchover of each master on %s", node_host(n));
 	const char *refusal = app_action_refusal(app, &action_failover, &am->on, words);
 	snprintf(e->blocked, sizeof(e->blocked), "%s", refusal != NULL ? refusal : "");
@@ -80,14 +79,12 @@ static void add_give_back(const struct ui *ui, struct action_menu *am, bool sele
 	endpoint_format(&s->old_master, old);
 	if (s->facts.writes > 0) {
 		*e = (struct menu_entry){ .name = GIVE_BACK, .label = "Give writes back",
-					  .help = "replay the old master's lost writes on the new master, or save them",
-					  .needs_confirm = true };
+					  .help = "replay the old master's lost writes on the new master, or save them" };
 		text_format(e->command, sizeof(e->command), "%lld writes of %s",
 			    (long long)(s->facts.state == LOST_WRITES_RESTORED ? s->facts.left : s->facts.writes), old);
 	} else {
 		*e = (struct menu_entry){ .name = GIVE_BACK, .label = "Dismiss lost writes",
-					  .help = "the writes cannot be recovered; remove the warning from the status line",
-					  .needs_confirm = true };
+					  .help = "the writes cannot be recovered; remove the warning from the status line" };
 		text_format(e->command, sizeof(e->command), "writes of %s", old);
 	}
 	am->kinds[am->menu.count] = NULL;

@@ -60,15 +60,19 @@ static bool open_dialog(struct ui *ui, bool only_missing)
 	return true;
 }
 
+static bool is_in_use(const struct ui *ui)
+{
+	return ui_has_dialog(ui) || ui->prompting || ui->lining || ui->help.is_open ||
+	       ui_theme_picking(ui) || clock_mono_ms() - ui->key_frame_ms < IDLE_MS;
+}
+
 void ui_password_tick(struct ui *ui)
 {
 	if (ui->password.is_agreement) {
 		ui->password.is_open = ui->password.is_agreement = has_remembered(ui);
 		ui->dirty = true;
 	}
-	if (ui->headless || ui->password.is_open || ui->password.was_dismissed ||
-	    ui_has_dialog(ui) || ui->prompting || ui->lining || ui->help.is_open ||
-	    ui_theme_picking(ui) || clock_mono_ms() - ui->key_frame_ms < IDLE_MS)
+	if (ui->headless || ui->password.is_open || ui->password.was_dismissed || is_in_use(ui))
 		return;
 	open_dialog(ui, true);
 }

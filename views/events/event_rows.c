@@ -89,8 +89,8 @@ void event_seen_by(const struct event *e, const struct view_context *c, bool bri
 static void format_subject(const struct drawing *d, const struct event *e, char *out)
 {
 	const struct deployment *of = model_deployment(d->context->model, e->deployment_id);
-	bool has_master = of && of->kind == KIND_SENTINEL && e->servers <= 1 && e->group_id != 0 &&
-			  e->subject[0] && strcmp(e->subject, e->addr) != 0 &&
+	bool names_group = e->group_id != 0 && e->subject[0] && strcmp(e->subject, e->addr) != 0;
+	bool has_master = of && of->kind == KIND_SENTINEL && e->servers <= 1 && names_group &&
 			  !event_describe_summary(e, out);
 
 	out[0] = '\0';

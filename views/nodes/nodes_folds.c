@@ -141,9 +141,10 @@ static const char *state_of(const struct node_fold *fold, struct arena *texts, i
 
 static bool is_summed(enum node_column column)
 {
-	return column == COLUMN_OPS || column == COLUMN_CLIENTS || column == COLUMN_BLOCKED ||
-	       column == COLUMN_MEMORY || column == COLUMN_INPUT || column == COLUMN_OUTPUT ||
-	       column == COLUMN_SLOTS;
+	bool is_rate = column == COLUMN_OPS || column == COLUMN_INPUT || column == COLUMN_OUTPUT;
+
+	return is_rate || column == COLUMN_CLIENTS || column == COLUMN_BLOCKED ||
+	       column == COLUMN_MEMORY || column == COLUMN_SLOTS;
 }
 
 /* Of the servers that respond. */

@@ -2,6 +2,7 @@
  * line of its own, and wraps if necessary. */
 #include "base/hash.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/wrap.h"
 #include "views/replies/replies_private.h"
@@ -21,11 +22,6 @@ struct layout {
 	int values_x, column_width; /* of a comparison */
 	int source_width;           /* the longest name of a column */
 };
-
-static int smaller(int a, int b)
-{
-	return a < b ? a : b;
-}
 
 static struct reply_line *add_line(struct layout *l)
 {
@@ -238,13 +234,13 @@ static void choose_columns(struct layout *l)
 		widen_to(&least, r->columns[i].name, 1);
 		widen_to(&least, r->columns[i].age, 1);
 	}
-	l->values_x = smaller(names, l->width * 2 / 5 + 1);
+	l->values_x = min_int(names, l->width * 2 / 5 + 1);
 	room = l->width - l->values_x;
-	r->visible_columns = (size_t)smaller(room > least ? room / least : 1, (int)r->column_count);
+	r->visible_columns = (size_t)min_int(room > least ? room / least : 1, (int)r->column_count);
 	if (r->first_column + r->visible_columns > r->column_count)
 		r->first_column = r->column_count - r->visible_columns;
 	l->column_width =
-	    smaller(room / (int)r->visible_columns, least > COLUMN_MAX ? least : COLUMN_MAX);
+	    min_int(room / (int)r->visible_columns, least > COLUMN_MAX ? least : COLUMN_MAX);
 }
 
 static int choose_strips(const struct replies *r)
@@ -256,7 +252,7 @@ static int choose_strips(const struct replies *r)
 		return 1;
 	for (const struct reply_row *row = r->rows; row; row = row->next)
 		rows += row->is_shown;
-	return smaller(r->width / STRIP_MIN, 1 + rows / r->height);
+	return min_int(r->width / STRIP_MIN, 1 + rows / r->height);
 }
 
 void replies_layout(struct replies *r)

@@ -259,8 +259,7 @@ void action_preview(const struct action_kind *kind, const struct action_context 
 	action_prepare(a, m, now_ms);
 	*out = (struct menu_entry){.name = kind->name,
 				   .label = kind->label,
-				   .help = kind->help,
-				   .needs_confirm = kind->needs_confirm};
+				   .help = kind->help};
 	memcpy(out->command, a->sheet.command, sizeof(out->command));
 	memcpy(out->target, a->sheet.target, sizeof(out->target));
 	if (kind->preview != NULL)

@@ -10,7 +10,6 @@ struct menu_entry {
 	char command[WITH_ADDRESSES(2, 256)];
 	char target[WITH_ADDRESSES(1, 96)]; /* whom it goes to; "" nobody */
 	char blocked[SENTENCE_BYTES]; /* why it cannot be done now; "" it can */
-	bool needs_confirm;
 	bool is_immediate; /* Enter runs it without a dialog */
 };
 

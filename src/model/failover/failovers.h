@@ -75,7 +75,6 @@ enum abort_cause {
 #define X(id, name, text) id,
 	ABORT_CAUSES(X)
 #undef X
-	ABORT_CAUSE_COUNT
 };
 
 /* A member of the group but the old master: how it was before, and when it followed. */
