@@ -2,7 +2,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/mem.h"
 #include "model/sentinel/agreement_fields.h"
 #include "intake/departures.h"
 #include "model/sentinel/sides.h"

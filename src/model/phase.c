@@ -25,7 +25,8 @@ int64_t node_data_time_ms(const struct node *n)
 		   2000 * MIN(MAX(n->info.last_save_s, 0), ESTIMATE_MAX_S));
 }
 
-int64_t node_shutdown_time_ms(const struct node *n)
+/* Returns how long n may be silent in a shutdown before it is overdue. */
+static int64_t node_shutdown_time_ms(const struct node *n)
 {
 	return REPL_TIMEOUT_MS + node_data_time_ms(n);
 }

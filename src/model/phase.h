@@ -57,8 +57,6 @@ int64_t node_free_since(const struct model *m, const struct node *n, int64_t sin
 int64_t group_free_since(const struct model *m, const struct group *g, int64_t since_ms);
 /* Returns the time that n may need to save, load or free its data. */
 int64_t node_data_time_ms(const struct node *n);
-/* Returns how long n may be silent in a shutdown before it is overdue. */
-int64_t node_shutdown_time_ms(const struct node *n);
 /* True if the server loads the files that it started with, not its master's snapshot. */
 bool info_loads_files(const struct info_facts *f);
 

@@ -7,7 +7,6 @@
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/fault_domains.h"
 #include "output/output.h"
-#include "base/clock.h"
 #include "base/mem.h"
 #include "output/output_alerts.h"
 #include "output/output_copies.h"

@@ -11,7 +11,6 @@
 #include "analysis/doctor/doctor.h"
 #include "model/failover/failovers.h"
 #include "analysis/failover/forecast.h"
-#include "analysis/failover/readiness.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/health.h"
 #include "model/lost_writes/lost_writes.h"

@@ -404,10 +404,12 @@ static const char *predicate_of(const struct item *i)
 
 static bool says_the_same(const struct item *a, const struct item *b)
 {
-	return b->is_in_row && a->row == b->row && a->fact->kind == b->fact->kind &&
-	       predicate_of(a) && text_equal(predicate_of(a), predicate_of(b)) &&
-	       strcmp(a->text, b->text) != 0 &&
-	       (!is_dated(a) || llabs(a->at_ms - b->at_ms) <= POLL_SLACK_MS);
+	if (!b->is_in_row || a->row != b->row || a->fact->kind != b->fact->kind)
+		return false;
+	if (is_dated(a) && llabs(a->at_ms - b->at_ms) > POLL_SLACK_MS)
+		return false;
+	return predicate_of(a) && text_equal(predicate_of(a), predicate_of(b)) &&
+	       strcmp(a->text, b->text) != 0;
 }
 
 /* Writes the fact once for all its subjects, and takes the later ones out of the row. */

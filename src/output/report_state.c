@@ -1,8 +1,5 @@
 /* The incident report: who is what now, and what is wrong with whom. */
-#include <stdio.h>
-#include <string.h>
 
-#include "base/text.h"
 #include "base/units.h"
 #include "model/cluster/slots.h"
 #include "model/short_names.h"

@@ -6,8 +6,6 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/cluster/agreement_cluster.h"
-#include "model/lost_writes/lost_writes.h"
-#include "model/replication/second_master.h"
 #include "analysis/failover/successor.h"
 #include "analysis/failover/readiness.h"
 #include "analysis/replication/lag.h"

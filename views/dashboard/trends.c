@@ -5,7 +5,6 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/replication/lag.h"
 #include "analysis/state/group_state.h"
 #include "base/mem.h"
 #include "base/number.h"

@@ -82,7 +82,7 @@ static void mark_write_stop(struct master_marks *marks, struct write_stop stop)
 struct master_marks master_marks_of(const struct view_context *c, const struct group *g,
 				    const struct failover_state *failover)
 {
-	const struct master_state master = group_master_state(c->model, g, c->now_ms);
+	const struct master_state master = group_master_state(c->model, g);
 	enum missing_data missing = group_data_state(g).missing;
 	struct master_marks marks = {0};
 

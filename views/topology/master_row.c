@@ -1,7 +1,6 @@
 /* One row for a master and its replicas: its own figures, their largest lag, and the worst news. */
 #include <string.h>
 
-#include "analysis/failover/latest_failover.h"
 #include "analysis/health/liveness.h"
 #include "analysis/state/server_state.h"
 #include "model/replication/second_master.h"

@@ -1,7 +1,6 @@
 /* The rows on the screen: servers in their tree, masters, headings and notes. */
 #include <string.h>
 
-#include "base/number.h"
 #include "base/text.h"
 #include "views/topology/server_table.h"
 #include "analysis/reach/access.h"

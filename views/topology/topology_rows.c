@@ -11,7 +11,6 @@
 #include "model/lost_writes/lost_writes.h"
 #include "model/server_kind.h"
 #include "model/probe/probe.h"
-#include "model/replication/second_master.h"
 #include "analysis/failover/successor.h"
 #include "analysis/health/problem_format.h"
 #include "analysis/health/peer_report.h"

@@ -2,7 +2,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "analysis/failover/latest_failover.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "views/topology/server_table.h"

@@ -6,7 +6,6 @@
 #include "analysis/load/slow_causes.h"
 #include "base/hash.h"
 #include "base/mem.h"
-#include "base/text.h"
 
 /* How well a selection names what the action changes. Of equivalent ones, the best is listed. */
 enum naming { NAMES_BYSTANDER, NAMES_SUBJECT, NAMES_CANDIDATE };

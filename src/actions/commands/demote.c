@@ -27,7 +27,6 @@
 #include "model/replication/second_master.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/step_down.h"
-#include "model/sentinel/reconcile.h"
 
 enum demote_step {
 	DEMOTE_LIST_CLIENTS, /* CLIENT LIST, to recognize clients that later stay on this server */

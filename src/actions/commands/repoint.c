@@ -6,9 +6,6 @@
 #include "actions/action/acl_probe.h"
 #include "actions/commands/repoint_private.h"
 
-#include <stdio.h>
-#include <string.h>
-
 #include "actions/commands/sentinels.h"
 #include "actions/consent/action_consent.h"
 #include "base/hash.h"

@@ -6,7 +6,6 @@
 #include "analysis/copies/overwrite.h"
 #include "analysis/drift/resync_check.h"
 #include "analysis/replication/obsolete.h"
-#include "analysis/state/server_state.h"
 #include "actions/failover/failover.h"
 #include "model/replication/stale_replica.h"
 

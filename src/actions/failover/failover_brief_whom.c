@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "actions/failover/failover.h"
-#include "analysis/health/liveness.h"
 #include "analysis/state/group_state.h"
 #include "actions/switchover/sentinel_switchover.h"
 #include "actions/switchover/standalone_switchover.h"
@@ -11,7 +10,6 @@
 #include "model/replication/rdb_version.h"
 #include "model/cluster/slots.h"
 #include "analysis/maintenance/nearby.h"
-#include "analysis/replication/lag.h"
 #include "analysis/failover/ranking.h"
 #include "model/address.h"
 #include "analysis/state/server_state.h"

@@ -16,13 +16,11 @@
  * Whether the replica won or lost, its current link was created after the election. There is no
  * wait if the replica's counters show that it has requested no vote since its start, and most
  * voters list it as a replica. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "analysis/cluster/node_listing.h"
 #include "base/number.h"
-#include "base/text.h"
 #include "base/units.h"
 #include "actions/failover/failover.h"
 #include "model/server_config.h"

@@ -1,9 +1,6 @@
 /* Chooses the commands that add a newcomer, and sends them one by one. */
 #include "actions/membership/newcomer_private.h"
 
-#include <string.h>
-
-#include "actions/consent/action_consent.h"
 #include "analysis/cluster/node_listing.h"
 #include "base/text.h"
 #include "model/failover/group_failover.h"

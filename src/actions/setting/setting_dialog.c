@@ -2,7 +2,6 @@
 #include "actions/setting/set_setting_private.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "actions/failover/failover.h"
 #include "analysis/failover/ranking.h"

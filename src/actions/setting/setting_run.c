@@ -4,8 +4,6 @@
  */
 #include "actions/setting/set_setting_private.h"
 
-#include <string.h>
-
 #include "base/text.h"
 
 /* --- the order -------------------------------------------------------------------------------- */

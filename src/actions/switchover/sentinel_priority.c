@@ -9,7 +9,6 @@
  * rewrite its file again.
  */
 #include <stdio.h>
-#include <string.h>
 
 #include "actions/action/acl_probe.h"
 #include "base/hash.h"

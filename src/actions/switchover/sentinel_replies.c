@@ -1,6 +1,5 @@
 /* Handles the replies to the commands of a Sentinel switchover. */
 #include <stdio.h>
-#include <string.h>
 
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/sentinel_switchover_private.h"

@@ -11,7 +11,6 @@
  * needlessly.
  */
 #include <stdio.h>
-#include <string.h>
 
 #include "base/text.h"
 #include "actions/switchover/sentinel_switchover_private.h"

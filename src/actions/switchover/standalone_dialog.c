@@ -4,7 +4,6 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "actions/failover/failover.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/standalone_switchover_private.h"
 #include "model/address.h"

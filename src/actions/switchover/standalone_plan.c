@@ -3,7 +3,6 @@
  * reconfigure.
  */
 #include <stdio.h>
-#include <string.h>
 
 #include "actions/action/acl_probe.h"
 #include "base/mem.h"

@@ -7,7 +7,6 @@
 #include "base/units.h"
 #include "model/inventory/node_labels.h"
 #include "model/node_settings.h"
-#include "model/server_kind.h"
 
 /* A host's own processes have the lower ids, so a server below this one runs in a container. */
 #define CONTAINER_PIDS 100

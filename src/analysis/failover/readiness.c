@@ -9,7 +9,6 @@
 #include "analysis/health/problem_format.h"
 #include "analysis/reach/access.h"
 #include "model/contact.h"
-#include "model/failover/manager.h"
 #include "model/server_kind.h"
 #include "model/store.h"
 

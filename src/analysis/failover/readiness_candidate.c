@@ -14,7 +14,6 @@
 #include "analysis/health/availability.h"
 #include "analysis/state/transition.h"
 #include "base/text.h"
-#include "model/clients/clients.h"
 #include "model/failover/manager.h"
 #include "model/node_settings.h"
 #include "model/sentinel/reconcile.h"

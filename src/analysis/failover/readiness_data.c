@@ -9,7 +9,6 @@
 
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/ranking.h"
-#include "analysis/health/health_checks.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/replication/lag.h"
 #include "analysis/replication/redundancy.h"

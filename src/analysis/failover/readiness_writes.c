@@ -8,7 +8,6 @@
 #include "analysis/failover/successor.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/state/transition.h"
-#include "base/text.h"
 #include "model/cluster/cluster_state.h"
 #include "model/node_settings.h"
 #include "model/sentinel/agreement.h"

@@ -1,8 +1,6 @@
 /* Checks a cluster as a whole: its slots, its state, and what its nodes report about each other. */
 #include "analysis/health/health_checks.h"
 
-#include <string.h>
-
 #include "model/cluster/cluster_state.h"
 #include "analysis/cluster/dissent.h"
 #include "analysis/cluster/node_listing.h"

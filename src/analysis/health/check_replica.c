@@ -1,11 +1,8 @@
 /* Checks a data node's replication, and compares its reported role with the expected one. */
 #include "analysis/health/health_checks.h"
 
-#include <string.h>
-
 #include "analysis/sentinel/agreement_verdict.h"
 #include "base/number.h"
-#include "model/clients/clients.h"
 #include "model/cluster/cluster_state.h"
 #include "model/failover/group_failover.h"
 #include "analysis/failover/promotion_plan.h"

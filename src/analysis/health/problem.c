@@ -6,7 +6,6 @@
 #include "base/mem.h"
 #include "analysis/state/transition.h"
 #include "analysis/health/advice_check.h"
-#include "analysis/remedy/remedy.h"
 #include "model/switchover/unfinished_switchover.h"
 
 static const struct problem_row rows[PROBLEM_COUNT] = {

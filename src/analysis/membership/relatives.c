@@ -8,7 +8,6 @@
 #include "model/presence.h"
 #include "model/replication/shared_history.h"
 #include "model/sentinel/sides.h"
-#include "model/sentinel/unlisted.h"
 #include "model/store.h"
 
 /* A master takes clients' writes if it had one within this time. */

@@ -1,8 +1,6 @@
 /* Decides when a step may add a replica or a Sentinel to a group. */
 #include "analysis/plan/plan_private.h"
 
-#include "model/store.h"
-
 static bool adds_replica(const struct draft *step)
 {
 	enum plan_form form = step->server.form;

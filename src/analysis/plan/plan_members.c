@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "analysis/cluster/node_listing.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"

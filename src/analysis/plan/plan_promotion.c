@@ -15,7 +15,6 @@
 #include "model/replication/second_master.h"
 #include "model/majority.h"
 #include "model/failover/group_failover.h"
-#include "model/phase.h"
 #include "model/server_timing.h"
 
 static struct draft *ask_if_off(const struct chain *c, enum plan_form form, const struct node *n,

@@ -6,8 +6,6 @@
 
 #include "analysis/membership/relatives.h"
 #include "analysis/state/transition.h"
-#include "model/failover/failovers.h"
-#include "model/sentinel/unlisted.h"
 #include "model/store.h"
 #include "model/switchover/unfinished_switchover.h"
 

@@ -5,7 +5,6 @@
 #include "base/number.h"
 #include "model/contact.h"
 #include "model/phase.h"
-#include "model/server_timing.h"
 
 /* Cluster nodes ping each other every 7.5 s by default, and a reply is overdue 3 s later. */
 #define CONFIRMED_WITHIN_MS 10000

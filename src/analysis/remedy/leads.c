@@ -27,12 +27,12 @@ const enum remedy_id *form_remedies(enum plan_form form)
 	return form < COUNT(of_form) ? of_form[form] : no_remedies;
 }
 
-const enum remedy_id *fact_remedies(enum server_fact_kind kind)
+static const enum remedy_id *fact_remedies(enum server_fact_kind kind)
 {
 	return of_fact[kind];
 }
 
-const enum remedy_id *rule_remedies(const char *rule_id)
+static const enum remedy_id *rule_remedies(const char *rule_id)
 {
 	for (size_t i = 0; i < COUNT(of_rule); i++)
 		if (strcmp(of_rule[i].id, rule_id) == 0)

@@ -49,9 +49,7 @@ bool acl_rule_of(char sign, const char *command, char out[static ACL_RULE_BYTES]
 /* False for a name that may have been escaped or cut, because ACL SETUSER creates unknown users. */
 bool acl_user_is_exact(const char *user);
 
-/* The rows of lead_tables.h: values of enum remedy_id, which end with REMEDY_NONE. */
+/* A row of lead_tables.h: values of enum remedy_id, which end with REMEDY_NONE. */
 const enum remedy_id *form_remedies(enum plan_form form);
-const enum remedy_id *fact_remedies(enum server_fact_kind kind);
-const enum remedy_id *rule_remedies(const char *rule_id);
 
 #endif

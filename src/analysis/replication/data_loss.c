@@ -6,7 +6,6 @@
 #include "base/units.h"
 #include "model/lost_writes/lost_writes.h"
 #include "analysis/copies/copies.h"
-#include "analysis/failover/latest_failover.h"
 #include "analysis/failover/ranking.h"
 #include "analysis/replication/loss_settled.h"
 #include "analysis/replication/stranger.h"

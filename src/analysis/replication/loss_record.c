@@ -4,8 +4,6 @@
 #include "analysis/failover/latest_failover.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/replication/loss_settled.h"
-#include "model/contact.h"
-#include "model/copies/copy_record.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/lost_writes/stream_readers.h"
 #include "model/store.h"

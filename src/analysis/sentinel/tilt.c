@@ -5,7 +5,6 @@
 #include "analysis/health/liveness.h"
 #include "analysis/reach/edges.h"
 #include "base/loopback.h"
-#include "model/failover/group_failover.h"
 #include "model/majority.h"
 #include "model/server_timing.h"
 

@@ -43,14 +43,12 @@ struct second_master {
 };
 
 struct master_state {
-	const struct node *node; /* NULL: none is known */
-	enum master_condition condition;
+	const struct node *node;                 /* NULL: none is known */
 	struct second_master second;             /* the most harmful one */
 	const struct failover_record *promotion; /* that made `node` master, at any age; or NULL */
 };
 
-struct master_state group_master_state(const struct model *m, const struct group *g,
-				       int64_t now_ms);
+struct master_state group_master_state(const struct model *m, const struct group *g);
 /* Single parts of that answer. */
 enum master_condition group_master_condition(const struct model *m, const struct group *g,
 					     int64_t now_ms);

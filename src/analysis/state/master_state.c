@@ -17,7 +17,6 @@
 #include "model/replication/shared_history.h"
 #include "model/sentinel/reconcile.h"
 #include "model/sentinel/sides.h"
-#include "model/sentinel/unlisted.h"
 
 /* --- the master ------------------------------------------------------------------------------- */
 
@@ -286,10 +285,9 @@ const struct node *master_with_shared_history(const struct model *m, const struc
 	return node_former_group(m, n) || node_former_group(m, peer) ? NULL : peer;
 }
 
-struct master_state group_master_state(const struct model *m, const struct group *g, int64_t now_ms)
+struct master_state group_master_state(const struct model *m, const struct group *g)
 {
 	return (struct master_state){.node = model_node(m, g->master_id),
-				     .condition = group_master_condition(m, g, now_ms),
 				     .second = group_second_master(m, g),
 				     .promotion = promotion_in_effect(m, g->deployment_id, g)};
 }

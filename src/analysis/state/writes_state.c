@@ -15,7 +15,6 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "model/cluster/slots.h"
-#include "analysis/endpoint/checks.h"
 #include "model/endpoint/client_endpoint.h"
 
 /* The masters that the question is about: those of a deployment, or that of one group. */

@@ -137,7 +137,7 @@ void headline_word_kept(const struct headline_ctx *t, struct wording *out)
 				  lost_writes_some_gone(facts) ? old : "an earlier failover", out);
 		return;
 	}
-	if (!group_master_state(t->m, t->kept_group, t->now_ms).promotion) {
+	if (!group_master_state(t->m, t->kept_group).promotion) {
 		word_stray_writes(t, master, old, out);
 		return;
 	}

@@ -3,7 +3,6 @@
 
 #include "analysis/reach/cause_text.h"
 #include "analysis/replication/redundancy.h"
-#include "model/lost_writes/lost_writes.h"
 
 char *headline_expand(const struct headline_ctx *t, const struct problem *p, const char *template,
 		      char out[static SENTENCE_BYTES])

@@ -1,5 +1,4 @@
 /* Opens and closes an action's dialog, sends its permission probes, and keeps its text up to date. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "actions/failover/failover.h"

@@ -1,5 +1,4 @@
 /* Sends an action's commands, and hands each reply to its action. */
-#include "actions/membership/newcomer.h"
 #include "app/action/app_actions_private.h"
 #include "app/app.h"
 #include "app/membership/newcomer_link.h"

@@ -2,13 +2,11 @@
  * nothing to try; then PSUBSCRIBE where events are wanted. And what a server may answer to that. */
 #include "io/net/link_private.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "base/text.h"
 #include "io/redis/parse.h"
 #include "io/redis/resp.h"
 

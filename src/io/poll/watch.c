@@ -14,7 +14,6 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "base/hash_table.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"

@@ -4,7 +4,6 @@
 #include "base/mem.h"
 #include "model/inventory/node_labels.h"
 #include "model/node_settings.h"
-#include "model/sentinel/agreement.h"
 #include "model/cluster/agreement_cluster.h"
 #include "model/failover/failovers.h"
 #include "model/series.h"

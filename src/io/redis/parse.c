@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "base/number.h"
 #include "base/text.h"
 #include "io/redis/acl_rules.h"
 #include "io/redis/applications.h"

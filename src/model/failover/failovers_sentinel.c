@@ -1,5 +1,4 @@
 /* Failovers that Sentinels run: one record for each attempt of each leader, by its own messages. */
-#include <stdio.h>
 #include <string.h>
 
 #include "base/text.h"

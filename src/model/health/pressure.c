@@ -4,7 +4,6 @@
 
 #include "base/number.h"
 #include "model/clients/client_errors.h"
-#include "model/store.h"
 
 #define MINUTE_MS      60000
 #define RATE_WINDOW_MS 10000

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "model/phase.h"
-#include "model/server_kind.h"
 
 bool psync_counts_as_replica(const struct info_facts *f)
 {

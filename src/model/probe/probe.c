@@ -62,7 +62,8 @@ static void count_add(char *out, int64_t count, const char *before, const char *
 		    count == 1 || count == 0 ? "" : "s", after);
 }
 
-void probe_outage_text(const struct probe_outage *o, int64_t now_ms, char out[PROBE_WORDS_BYTES])
+/* "5.31 s, 52 writes failed, 3 acknowledged writes lost" */
+static void probe_outage_text(const struct probe_outage *o, int64_t now_ms, char out[PROBE_WORDS_BYTES])
 {
 	int64_t to_ms = o->first_good_ms != 0 ? o->first_good_ms : now_ms;
 	char length[UNITS_BYTES];

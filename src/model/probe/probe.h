@@ -41,8 +41,6 @@ const struct probe *probe_of(const struct group *g);
 const struct probe_outage *probe_outage_now(const struct group *g);
 /* True when it is on for any group of the deployment. */
 bool probe_is_on(const struct deployment *d);
-/* "5.31 s, 52 writes failed, 3 acknowledged writes lost" */
-void probe_outage_text(const struct probe_outage *o, int64_t now_ms, char out[PROBE_WORDS_BYTES]);
 /* "writes ok 0.4 ms", "NO WRITE for 3.2 s: connection refused"; returns how bad that is. */
 enum health probe_text(const struct group *g, int64_t now_ms, char out[PROBE_WORDS_BYTES]);
 

@@ -245,7 +245,9 @@ bool deployments_merge_returned(struct model *m)
 
 /* --- separate sides --------------------------------------------------------------------------- */
 
-bool side_is_separate(const struct model *m, const struct group *g, const struct sentinel_view *v)
+/* True if nothing relates the data nodes of v's side to the group's master. */
+static bool side_is_separate(const struct model *m, const struct group *g,
+			     const struct sentinel_view *v)
 {
 	/* The last view of a silent Sentinel may only be outdated. */
 	if (!v->is_foreign && !group_view_answers(m, v))

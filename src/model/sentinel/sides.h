@@ -27,8 +27,6 @@ bool node_is_returned_master(const struct model *m, const struct group *g, const
  * new addresses. Returns true if it merged any.
  */
 bool deployments_merge_returned(struct model *m);
-/* True if nothing relates the data nodes of v's side to the group's master. */
-bool side_is_separate(const struct model *m, const struct group *g, const struct sentinel_view *v);
 /* True if a separate side has the data node or Sentinel n, and no other side does. */
 bool node_is_on_separate_side(const struct model *m, const struct group *g, const struct node *n);
 /* True for a data node on a separate side of any group: it may belong to another deployment. */

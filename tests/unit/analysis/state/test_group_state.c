@@ -54,11 +54,11 @@ static void healthy_group(void **state)
 {
 	struct world w = one_candidate();
 	const struct group *g = group_of(&w, 21001);
-	const struct master_state master = group_master_state(w.m, g, w.now);
+	const struct master_state master = group_master_state(w.m, g);
 
 	(void)state;
 	assert_ptr_equal(master.node, node_at(&w, 21001));
-	assert_int_equal(master.condition, MASTER_RUNS);
+	assert_int_equal(group_master_condition(w.m, g, w.now), MASTER_RUNS);
 	assert_null(master.second.node);
 	assert_int_equal(writes_at(&w, 21001).impact, IMPACT_NONE);
 	assert_int_equal(failover_at(&w, 21001)->outlook, FAILOVER_READY);
