@@ -102,17 +102,17 @@ leave_sheet
 screen_keys Escape
 screen_keys End Home
 type_line 'set appendfsync always'
-check "any other setting gets a command, for the selected group" wait_dialog "servers .*$M run .*-cli .*CONFIG SET appendfsync always"
+check "any other setting gets a command, for the selected group" wait_dialog "servers .*$M run CONFIG SET appendfsync always.*C: .*-cli on"
 leave_sheet
 type_line 'set slave-announce-ip 192.0.2.1'
 check "but a server's own setting offers the servers" wait_screen 'Choose a server for replica-announce-ip'
 screen_keys / && screen_keys -l "$R2" && screen_keys Enter
-check "and is for the chosen one" wait_dialog "server $R2 others unchanged.*-p $R2 CONFIG SET replica-announce-ip.*command Esc"
+check "and is for the chosen one" wait_dialog "server $R2 others unchanged.*run CONFIG SET replica-announce-ip.*-cli on $R2 y copies Esc"
 leave_sheet
 select_node "$R1"
 type_line 'set appendfsync always'
 check "a selected server is the only one" wait_dialog "server $R1 others 2 servers keep their value.*Tab: 3 servers"
-check "its rewrite has the warning about included users" wait_dialog "CONFIG REWRITE.* restart if an included file"
+check "it rewrites no file, and says so" wait_dialog "restart undoes this, unless you also change the configuration file"
 screen_keys Tab
 check "until Tab widens the command" wait_dialog "servers .*$M run .*Tab: 1 server"
 leave_sheet

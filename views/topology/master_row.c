@@ -43,7 +43,7 @@ static void fill_failover(struct topo_row *row, const struct failover_state *f, 
 	else if (f->readiness.verdict == READY_YES)
 		set_failover(row, "ok", STYLE_OK);
 	else
-		set_failover(row, "doubtful", STYLE_WARNING);
+		set_failover(row, "may fail", STYLE_WARNING);
 }
 
 /* `worst` is the health of the server that the row's words are about. */

@@ -462,7 +462,7 @@ bool plan_step_keeps_files(const struct plan_step *step)
 	return false;
 }
 
-/* In the status line, this clause would displace a fact. */
+/* The status line has this clause only where it displaces no fact. */
 static void mention_kept_files(const struct plan_step *step, struct plan_text *out)
 {
 	if (!plan_step_keeps_files(step))

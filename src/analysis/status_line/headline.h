@@ -50,6 +50,7 @@ struct headline {
 	int64_t since_ms;          /* when the reported condition began; 0: unknown */
 	/* Only the most urgent part of the advice; or "". */
 	char todo_brief[SENTENCE_BYTES];
+	char todo_whole[SENTENCE_BYTES]; /* of a start, with the files to keep first; or "" */
 	char hold[SENTENCE_BYTES];       /* what must not be done yet; or "" */
 	char hold_brief[SENTENCE_BYTES]; /* the same without its reason */
 	bool waits;                      /* the operator need not act now */

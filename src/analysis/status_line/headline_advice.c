@@ -72,6 +72,7 @@ static void set_step(const struct format_ctx *s, const struct recovery_plan *pla
 	plan_outline(s, step, &text);
 	PUT(h->todo, "%s", s->names && text.line[0] ? text.line : text.text);
 	PUT(h->todo_brief, "%s", text.brief);
+	PUT(h->todo_whole, "%s", plan_step_keeps_files(step) ? text.text : "");
 	h->waits = plan_step_waits(s->m, step);
 	h->promotes = step->kind == PLAN_PROMOTE;
 	h->names_dead = step->kind == PLAN_START ||

@@ -102,6 +102,21 @@ static void on_alert_is_an_alert(const struct moment *m)
 			contradict(m, "on-alert", s->text, "alerts", first ? first->text : "none");
 }
 
+/* The report ends with the names of the servers that the headline only counts. */
+static bool agrees_before_names(const struct moment *m, const char *sentence, const char *report)
+{
+	const char *first = strstr(report, ", "), *names = strrchr(report, ';');
+	char clauses[STATEMENT_TEXT];
+
+	if (!first || !names || !strstr(names, ": no answer"))
+		return false;
+	snprintf(clauses, sizeof(clauses), "%.*s", (int)(names - first - 2), first + 2);
+	for (char *clause = strtok(clauses, ";"); clause; clause = strtok(NULL, ";"))
+		if (!is_same_sentence(m, clause + strspn(clause, " "), sentence))
+			return false;
+	return true;
+}
+
 /* Compares without the headline's leading state, which some outputs omit. */
 static void headline_is_everywhere(const struct moment *m)
 {
@@ -119,7 +134,8 @@ static void headline_is_everywhere(const struct moment *m)
 		/* On the screen, an order takes the place of the headline's note. */
 		snprintf(shown, sizeof(shown), "%.*s", order ? (int)(order - s->text) : -1,
 			 s->text);
-		if (!is_same_sentence(m, sentence, shown))
+		if (!is_same_sentence(m, sentence, shown) &&
+		    !agrees_before_names(m, sentence, shown))
 			contradict(m, "headline", headline, s->output, s->text);
 	}
 }
