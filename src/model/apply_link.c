@@ -143,7 +143,7 @@ static void link_event(struct model *m, const struct node *n, bool is_first_logi
 	struct event_args args = { .kind = lost ? EVENT_LINK_LOST : EVENT_LINK_BACK,
 				   .detail = lost ? n->link.reason : NULL,
 				   .n = { [LINK_IS_MINOR] = is_first_login, [LINK_SERVERS] = servers } };
-	if (!lost)
+	if (!lost || is_first_login)
 		args.n[LINK_IS_SETUP] = is_first_login;
 	else if (n->link.last_reply_ms == 0)
 		args.n[LINK_SILENT_MS] = LINK_NEVER_REPLIED;

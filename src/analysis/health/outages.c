@@ -244,12 +244,17 @@ static bool is_creation(const struct deployment *d, const struct event *e)
 	       (deployment_saw_since(d, e->mono_ms) == 0 || e->mono_ms > d->cluster->uncreated_ms);
 }
 
+static bool is_failure_of_link(const struct model *m, const struct event *e)
+{
+	return e->kind == EVENT_LINK_LOST && !e->brief && e->n[LINK_IS_SETUP] != 1 &&
+	       !access_explains(m, e);
+}
+
 static void read_event(struct outage_scan *r, const struct event *e, int64_t now_ms)
 {
 	bool is_standalone = r->d->kind == KIND_REPLICATION;
 
-	if (e->kind == EVENT_LINK_LOST && !e->brief && !access_explains(r->m, e) &&
-	    outage_event_is_of_master(r->m, e))
+	if (is_failure_of_link(r->m, e) && outage_event_is_of_master(r->m, e))
 		begin(r, e, OUTAGE_NO_ANSWER, is_standalone);
 	else if (e->kind == EVENT_SDOWN || e->kind == EVENT_NODE_PFAIL ||
 		 e->kind == EVENT_NODE_FAIL)

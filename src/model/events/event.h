@@ -193,10 +193,10 @@ enum { BEFORE_IS_BOUND };           /* +before: 1 if its time is only a limit */
 enum { DETAIL_HAS_SUBJECT };        /* -problem: 1 if its detail names the server */
 enum { REFUSED_QUESTION };          /* +refused: enum question */
 /* +link-lost, -link-lost: 1 if it is not notable; the number of servers whose events it summarizes;
- * for -link-lost, 1 if it only concerns how redoubt first got access; for +link-lost, the
- * time since the last reply if it is a timeout, or LINK_NEVER_REPLIED */
+ * 1 if it only concerns how redoubt first got access. Otherwise the last number of +link-lost is
+ * LINK_NEVER_REPLIED, or the time since the last reply if it is a timeout. */
 enum { LINK_IS_MINOR, LINK_SERVERS, LINK_IS_SETUP, LINK_SILENT_MS = LINK_IS_SETUP };
-#define LINK_NEVER_REPLIED 1
+#define LINK_NEVER_REPLIED 2
 /* +action of a check: 1 if it has no result yet; the place of the result in the detail */
 enum { CHECK_IS_PENDING, CHECK_RESULT_AT, CHECK_RESULT_BYTES };
 

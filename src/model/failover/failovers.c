@@ -14,9 +14,9 @@
 
 /* How far back the words of an outage are looked for. */
 #define LOOK_BACK_EVENTS 2048
-/* A node that was out of our reach for longer was not lost in this outage. */
 #define RETURN_SEEN_MS 1000 /* from a new connection to its first INFO */
 #define RETURN_STARTS_MS 60000 /* from a server's start to redoubt's next connection, at most */
+/* A node that was out of our reach for longer was not lost in this outage. */
 #define LOSS_BEFORE_MS 300000
 /* So soon after the promotion a refusal is its first word on writes. */
 #define FROM_THE_START_MS 3000

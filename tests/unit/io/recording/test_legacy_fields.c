@@ -42,7 +42,10 @@ static size_t compare_events(const struct model *loaded, const struct model *rep
 		event_describe(replayed, b, now);
 		assert_string_equal(then, now);
 		assert_int_equal(a->what, b->what);
-		if (a->kind != EVENT_REFUSED) /* its text does not identify the request */
+		/* No released format has the length of the silence. */
+		if (a->kind == EVENT_LINK_LOST && b->n[LINK_SILENT_MS] >= LINK_NEVER_REPLIED)
+			assert_memory_equal(a->n, b->n, LINK_SILENT_MS * sizeof(a->n[0]));
+		else if (a->kind != EVENT_REFUSED) /* its text does not identify the request */
 			assert_memory_equal(a->n, b->n, sizeof(a->n));
 		same++;
 	}
