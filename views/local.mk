@@ -21,8 +21,7 @@ libviews_a_SOURCES += \
 	views/agreement/agreement_lines.c \
 	views/agreement/agreement_private.h \
 	views/agreement/agreement_table.c \
-	views/agreement/agreement_verdicts.c \
-	views/agreement/agreement_word.c
+	views/agreement/agreement_verdicts.c
 
 libviews_a_SOURCES += \
 	views/dashboard/dashboard.c \

@@ -70,11 +70,8 @@ static void rank_groups(struct agree_view *t, const struct view_context *c,
 static void agreement_rebuild(struct view *v, const struct view_context *c)
 {
 	struct agree_view *t = agreement_of_view(v);
-	const struct group *g = model_group(c->model, t->word_group);
 
 	rank_groups(t, c, model_deployment(c->model, c->deployment_id));
-	if (!model_node(c->model, t->word_of) || !g || g->deployment_id != c->deployment_id)
-		t->word_of = 0;
 	/* Before the first frame nobody knows how wide it will be. */
 	if (t->width == 0)
 		t->width = 78;
@@ -111,15 +108,7 @@ static unsigned enter(struct agree_view *t, const struct view_context *c)
 		t->view.stale = true;
 		return EFFECT_REDRAW;
 	}
-	if (!n)
-		return EFFECT_NONE;
-	if (!n->is_sentinel || !line->group_id || t->word_of)
-		return EFFECT_OPEN_NODE;
-	t->word_of = n->id;
-	t->word_group = line->group_id;
-	t->view.list.top = 0;
-	t->view.stale = true;
-	return EFFECT_REDRAW;
+	return n ? EFFECT_OPEN_NODE : EFFECT_NONE;
 }
 
 static unsigned agreement_act(struct view *v, const struct view_context *c, enum command cmd)
@@ -130,11 +119,6 @@ static unsigned agreement_act(struct view *v, const struct view_context *c, enum
 	case CMD_ENTER:
 		return enter(t, c);
 	case CMD_BACK:
-		if (t->word_of) {
-			t->word_of = 0;
-			v->stale = true;
-			return EFFECT_REDRAW;
-		}
 		return view_drop_filter(v) ? EFFECT_REDRAW : EFFECT_NONE;
 	case CMD_LEFT:
 	case CMD_RIGHT:
@@ -150,7 +134,6 @@ static void agreement_reveal(struct view *v, const struct selection *s)
 
 	t->opened = s->group_id;
 	t->all_closed = false;
-	t->word_of = 0;
 }
 
 static void agreement_selection(const struct view *v, struct selection *out)

@@ -29,14 +29,11 @@ static void draw_line(struct agree_view *t, const struct view_context *c, const 
 static void frame_words(const struct agree_view *t, const struct view_context *c, char *out,
 			size_t size)
 {
-	const struct group *g = t->word_of ? model_group(c->model, t->word_group) : NULL;
+	const struct group *g = t->group_count == 1 ? model_group(c->model, t->groups[0]) : NULL;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	out[0] = '\0';
-	if (g)
-		text_format(out, size, "%s on %s", address_of(c->model, t->word_of, addr), g->name);
-	else if (t->group_count == 1 && t->table.kind == KIND_SENTINEL &&
-		 (g = model_group(c->model, t->groups[0])))
+	if (g && t->table.kind == KIND_SENTINEL)
 		text_format(out, size, "%s  %s", g->name,
 			    address_of(c->model, g->master_id, addr));
 	else if (t->group_count > 1 && t->table.kind != KIND_CLUSTER)

@@ -221,7 +221,6 @@ static void filter_lines(struct agree_view *t, const struct view_context *c)
 void agree_make_lines(struct agree_view *t, const struct view_context *c)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
-	const struct group *word = t->word_of ? model_group(c->model, t->word_group) : NULL;
 	uint32_t open = open_group(t);
 	bool at_top = t->view.list.top == 0;
 
@@ -229,9 +228,7 @@ void agree_make_lines(struct agree_view *t, const struct view_context *c)
 	t->count = 0;
 	buf_reset(&t->texts);
 	t->table.count = 0;
-	if (word) {
-		agree_word_add(t, c, word, t->word_of);
-	} else if (d && d->kind == KIND_CLUSTER) {
+	if (d && d->kind == KIND_CLUSTER) {
 		agree_cluster_add(t, c, d);
 		agree_table_add(t, c, d, NULL);
 		agree_shards_add(t, c, d);

@@ -18,8 +18,7 @@ enum agree_kind {
 /* What a line is about: part of its id, so that a line keeps it when others come and go. */
 enum agree_about {
 	ABOUT_MASTER = 1, ABOUT_SPLIT, ABOUT_READINESS, ABOUT_FORECAST, ABOUT_DISSENT, ABOUT_TABLE,
-	ABOUT_REPLICAS, ABOUT_GHOSTS, ABOUT_SHARDS, ABOUT_WORD, ABOUT_WORD_REPLICAS,
-	ABOUT_WORD_PEERS,
+	ABOUT_REPLICAS, ABOUT_GHOSTS, ABOUT_SHARDS,
 };
 
 struct agree_line {
@@ -64,7 +63,6 @@ struct agree_view {
 	size_t group_count, group_cap;
 	uint32_t opened;            /* by the operator; 0: the worst is open */
 	bool all_closed;
-	uint32_t word_of, word_group; /* Enter: everything that this Sentinel says; 0: no */
 	uint32_t speaker;           /* chosen in a table whose columns are speakers */
 	struct agree_table table;
 };
@@ -95,10 +93,6 @@ void agree_cluster_add(struct agree_view *t, const struct view_context *c, const
 /* agreement_cluster_nodes.c */
 void agree_doubts_add(struct agree_view *t, const struct view_context *c, const struct deployment *d);
 void agree_shards_add(struct agree_view *t, const struct view_context *c, const struct deployment *d);
-
-/* agreement_word.c: everything that one Sentinel says of one master. */
-void agree_word_add(struct agree_view *t, const struct view_context *c, const struct group *g,
-		    uint32_t sentinel_id);
 
 /* agreement_table.c */
 /* Fills a Sentinel's cell as the screen shows it. */

@@ -382,7 +382,7 @@ bool agree_table_scroll(struct agree_view *t, bool right)
 	struct agree_table *table = &t->table;
 	size_t at;
 
-	if (table->count == 0 || t->word_of)
+	if (table->count == 0)
 		return false;
 	if (table->turned) {
 		at = speaker_index(t);

@@ -57,7 +57,7 @@ static const struct state_field fields_view[] = {
 	TIME(sentinel_view, peers_at_ms),
 	RECORD(sentinel_view, ckquorum, ckquorum),
 	TIME(sentinel_view, ckquorum_at_ms),
-#define X(field, json, title, binding, grave, help)                                                \
+#define X(field, json, title, binding, grave)                                                      \
 	{ .name = "dissents: " title, .members = "dissent_ms", .type = STATE_TIME,                 \
 	  .offset = offsetof(struct sentinel_view, dissent_ms) + (field) * sizeof(int64_t),        \
 	  .size = sizeof(int64_t) },

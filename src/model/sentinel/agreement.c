@@ -13,11 +13,11 @@
 _Static_assert(AGREE_COUNT <= AGREEMENT_FIELDS_MAX, "room in struct sentinel_view");
 
 static const struct {
-	const char *name, *title, *help;
+	const char *name, *title;
 	bool binding, grave;
 } fields[] = {
-#define X(id, name_, title_, binding_, grave_, help_)                                              \
-	[id] = { .name = name_, .title = title_, .binding = binding_, .grave = grave_, .help = help_ },
+#define X(id, name_, title_, binding_, grave_)                                                     \
+	[id] = { .name = name_, .title = title_, .binding = binding_, .grave = grave_ },
 	AGREEMENT_FIELDS(X)
 #undef X
 };
@@ -30,11 +30,6 @@ const char *agreement_name(enum agreement_field f)
 const char *agreement_title(enum agreement_field f)
 {
 	return fields[f].title;
-}
-
-const char *agreement_help(enum agreement_field f)
-{
-	return fields[f].help;
 }
 
 /* --- what one Sentinel says ---------------------------------------------------------------------- */

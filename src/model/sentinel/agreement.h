@@ -16,7 +16,6 @@ struct agreement_cell {
 
 const char *agreement_name(enum agreement_field f);
 const char *agreement_title(enum agreement_field f);
-const char *agreement_help(enum agreement_field f);
 /* A value that one Sentinel reports, and whether the others differ. */
 void agreement_cell(const struct model *m, const struct group *g, const struct sentinel_view *v,
 		    enum agreement_field f, struct agreement_cell *out);

@@ -481,10 +481,8 @@ static void captured_views(void **state)
 static void words(void **state)
 {
 	(void)state;
-	for (enum agreement_field f = 0; f < AGREE_COUNT; f++) {
+	for (enum agreement_field f = 0; f < AGREE_COUNT; f++)
 		assert_true(strlen(agreement_title(f)) > 0);
-		assert_true(strlen(agreement_help(f)) > 4);
-	}
 }
 
 int main(void)

@@ -380,13 +380,12 @@ static void keys(struct view *v, const struct view_context *c, enum command cmd,
 		v->ops->rebuild(v, c);
 }
 
-static void test_a_sentinels_whole_word(void **state)
+static void test_enter_opens_a_sentinel(void **state)
 {
 	struct world w = agreeing_world();
 	struct view_context c = context(&w);
 	struct view *v = view_new(&agreement_view);
 	struct selection s = {0};
-	char *text;
 
 	(void)state;
 	free(draw_view(v, &c, 24, 80, false));
@@ -395,16 +394,7 @@ static void test_a_sentinels_whole_word(void **state)
 	v->ops->selection(v, &s);
 	assert_int_equal(s.node_id, id_of(&w, "10.0.0.9", 26380));
 	assert_int_not_equal(s.group_id, 0);
-	assert_true(v->ops->act(v, &c, CMD_ENTER) & EFFECT_REDRAW);
-	text = draw_view(v, &c, 40, 80, false);
-	assert_has(text, "10.0.0.9:26380 on mymaster");
-	assert_has(text, "Its replicas: 3");
-	assert_has(text, "would promote     10.0.0.3");
-	free(text);
-	assert_true(v->ops->act(v, &c, CMD_BACK) & EFFECT_REDRAW);
-	text = draw_view(v, &c, 24, 80, false);
-	assert_has(text, "failover ok");
-	free(text);
+	assert_int_equal(v->ops->act(v, &c, CMD_ENTER), EFFECT_OPEN_NODE);
 	view_free(v);
 	model_free(w.m);
 }
@@ -532,7 +522,7 @@ int main(void)
 	    cmocka_unit_test(test_the_candidate_is_named_once),
 	    cmocka_unit_test(test_head_of_the_tree),
 	    cmocka_unit_test(test_quorum_above_the_sentinels),
-	    cmocka_unit_test(test_a_sentinels_whole_word),
+	    cmocka_unit_test(test_enter_opens_a_sentinel),
 	    cmocka_unit_test(test_news_come_first),
 	    cmocka_unit_test(test_filter),
 	    cmocka_unit_test(test_cluster),
