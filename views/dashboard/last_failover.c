@@ -1,36 +1,14 @@
-/* The latest failover of the deployment as a time line, beside the events of a wide dashboard: how
- * long each step took, while it runs and until the next one. */
-#include <stdio.h>
-
+/* The deployment's latest failover in brief, beside the events of a wide dashboard. */
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/failover/failovers.h"
+#include "views/failovers/failovers_private.h"
 #include "views/failovers/failovers_text.h"
-#include "views/parts.h"
 
 #define AT_ONCE_MS 50
-
-struct step_line {
-	int64_t at_ms;
-	char offset[UNITS_BYTES]; /* since the first step */
-	char label[48], who[48];
-};
-
-struct last_failover {
-	struct view view;
-	bool known, over;
-	enum health health;
-	char title[WITH_ADDRESSES(1, 160)], outcome[WITH_ADDRESSES(2, 160)], led[WITH_ADDRESSES(1, 160)];
-	char unwritable[80], lost[80], started[FAILOVER_STARTER_BYTES];
-	struct step_line steps[STEP_COUNT];
-	size_t count;
-};
-
-static struct last_failover *last_of(const struct view *v)
-{
-	return (struct last_failover *)(void *)v;
-}
+#define WORDS_X    11
+#define SOURCES_X  30
 
 static const struct failover_record *newest(const struct view_context *c)
 {
@@ -50,134 +28,98 @@ bool last_failover_is_known(const struct view_context *c)
 	return f != NULL && !failover_is_inferred(f); /* which has no timeline */
 }
 
-static void steps_fill(struct last_failover *l, const struct failover_record *f)
-{
-	int64_t begin_ms = failover_begin_ms(f);
-	char text[UNITS_BYTES];
-
-	l->count = 0;
-	for (int s = 0; s < STEP_COUNT; s++) {
-		struct step_line line = {.at_ms = f->step_ms[s]};
-		int64_t spread_ms = failover_spread_ms(f, (enum failover_step)s);
-		size_t at = l->count;
-
-		if (f->step_ms[s] == 0)
-			continue;
-		units_duration(f->step_ms[s] - begin_ms, line.offset);
-		snprintf(line.label, sizeof(line.label), "%s",
-			 failover_step_words(f, (enum failover_step)s));
-		if (f->step_sources[s] > 1 && spread_ms < AT_ONCE_MS)
-			snprintf(line.who, sizeof(line.who), "seen by %u", f->step_sources[s]);
-		else if (f->step_sources[s] > 1)
-			snprintf(line.who, sizeof(line.who), "seen by %u within %s",
-				 f->step_sources[s], units_duration(spread_ms, text));
-		/* In the order of time, which need not be the usual one. */
-		for (; at > 0 && l->steps[at - 1].at_ms > line.at_ms; at--)
-			l->steps[at] = l->steps[at - 1];
-		l->steps[at] = line;
-		l->count++;
-	}
-}
-
-static void heading_fill(struct last_failover *l, const struct view_context *c, const struct failover_record *f)
-{
-	char wall[CLOCK_ISO_BYTES], text[UNITS_BYTES];
-	int64_t gap_ms = failover_unwritable_ms(f);
-
-	text_format(l->title, sizeof(l->title), "%s  %s  %s", clock_format_dated(f->wall_ms, c->wall_ms, wall), f->name,
-		    f->cause == CAUSE_UNKNOWN && !failover_is_inferred(f) ? "" : failover_cause_words(f));
-	failover_outcome_text(f, l->outcome, sizeof(l->outcome));
-	l->led[0] = '\0';
-	if (f->leader[0])
-		text_format(l->led, sizeof(l->led), "%s by %s", failover_was_only_tried(f) ? "tried" : "led",
-			    f->leader);
-	l->started[0] = '\0';
-	if (f->starter.state == STARTER_FOUND)
-		failover_starter_text(f, l->started, sizeof(l->started));
-	l->unwritable[0] = '\0';
-	if (f->waited_ms == 0)
-		snprintf(l->unwritable, sizeof(l->unwritable), "no write had to wait");
-	else if (f->waited_ms != FACT_UNKNOWN)
-		snprintf(l->unwritable, sizeof(l->unwritable), "writes waited %s",
-			 units_duration(gap_ms, text));
-	else if (gap_ms != FACT_UNKNOWN)
-		snprintf(l->unwritable, sizeof(l->unwritable), "no %smaster for %s%s",
-			 failover_may_have_waited(f) ? "" : "writable ",
-			 failover_unwritable_is_limit(f) ? "at most " : "",
-			 units_duration(failover_unwritable_is_limit(f) && gap_ms < 100 ? 100 : gap_ms, text));
-}
-
 static void last_failover_rebuild(struct view *v, const struct view_context *c)
 {
-	struct last_failover *l = last_of(v);
-	const struct failover_record *f = newest(c);
-	char words[FAILOVER_LOSS_BYTES];
-
+	(void)c;
 	v->stale = false;
-	l->known = f != NULL;
-	if (!f)
-		return;
-	l->over = f->over;
-	l->health = !f->over || f->endpoints == FOLLOW_PENDING		   ? HEALTH_WARNING
-		    : f->abort_reason[0] ? HEALTH_CRITICAL
-					   : HEALTH_OK;
-	heading_fill(l, c, f);
-	view_use_names(c, l->title, sizeof(l->title));
-	view_use_names(c, l->outcome, sizeof(l->outcome));
-	view_use_names(c, l->led, sizeof(l->led));
-	l->lost[0] = '\0';
-	if (failover_discarded(c->model, f))
-		text_format(l->lost, sizeof(l->lost), "%s LOST", failover_discarded_words(f, words));
-	steps_fill(l, f);
 }
 
-static int draw_line(const struct pane *p, int y, enum style_role role, const char *text)
+/* Returns the next row. An empty text takes none. */
+static int draw_line(const struct pane *p, int y, const struct view_context *c,
+		     enum style_role role, char text[static FAILOVER_OUTCOME_BYTES])
 {
-	if (!text[0] || y >= p->height)
+	view_use_names(c, text, FAILOVER_OUTCOME_BYTES);
+	sentence_draw(p, y, 1, -1, role, text);
+	return y + (text[0] != '\0');
+}
+
+/* Returns the rows that it took. */
+static int draw_summary(const struct pane *p, const struct view_context *c,
+			const struct failover_record *f)
+{
+	char text[FAILOVER_OUTCOME_BYTES], wall[CLOCK_ISO_BYTES], loss[FAILOVER_LOSS_BYTES];
+
+	text_format(text, sizeof(text), "%s  %s  %s",
+		    clock_format_dated(f->wall_ms, c->wall_ms, wall), f->name,
+		    f->cause == CAUSE_UNKNOWN ? "" : failover_cause_words(f));
+	int y = draw_line(p, 0, c, STYLE_STRONG, text);
+
+	failover_outcome_text(f, text, sizeof(text));
+	y = draw_line(p, y, c, failover_outcome_style(f), text);
+	if (failover_discarded(c->model, f)) {
+		text_format(text, sizeof(text), "%s LOST", failover_discarded_words(f, loss));
+		y = draw_line(p, y, c, STYLE_CRITICAL, text);
+	}
+	failover_outage_text(f, c->now_ms, text, sizeof(text));
+	y = draw_line(p, y, c, STYLE_TEXT, text);
+	if (f->starter.state == STARTER_FOUND) {
+		failover_starter_text(f, text, sizeof(text));
+		y = draw_line(p, y, c, STYLE_TEXT, text);
+	}
+	if (!f->leader[0])
 		return y;
-	pane_text(p, y, 1, -1, role, text);
-	return y + 1;
+	text_format(text, sizeof(text), "%s by %s", failover_was_only_tried(f) ? "tried" : "led",
+		    f->leader);
+	return draw_line(p, y, c, STYLE_DIM, text);
 }
 
-/* "3 say so, within 2.0 s" */
-static void draw_who(const struct pane *p, int y, int x, const char *who)
+/* Draws "seen by 3 within 2.0 s". */
+static void draw_sources(const struct pane *p, int y, const struct failover_record *f,
+			 enum failover_step step)
 {
-	pane_textf(p, y, x, -1, STYLE_DIM, "%.*s", (int)text_clause(who, p->width - x), who);
+	int64_t spread_ms = failover_spread_ms(f, step);
+	char text[48], spread[UNITS_BYTES];
+
+	text_format(text, sizeof(text), "seen by %u", f->step_sources[step]);
+	if (spread_ms >= AT_ONCE_MS)
+		text_append(text, sizeof(text), " within %s", units_duration(spread_ms, spread));
+	pane_textf(p, y, SOURCES_X, -1, STYLE_DIM, "%.*s",
+		   (int)text_clause(text, p->width - SOURCES_X), text);
+}
+
+/* If not all steps fit, the latest ones are shown. */
+static void draw_steps(const struct pane *p, int y, const struct failover_record *f)
+{
+	enum failover_step steps[STEP_COUNT];
+	int count = (int)failover_steps_in_order(f, steps);
+	char offset[UNITS_BYTES];
+
+	for (int i = max_int(count - (p->height - y), 0); i < count; i++, y++) {
+		bool is_running = !f->over && i + 1 == count;
+
+		units_duration(f->step_ms[steps[i]] - failover_begin_ms(f), offset);
+		pane_text_right(p, y, 0, WORDS_X - 2, STYLE_DIM, offset);
+		pane_text(p, y, WORDS_X, SOURCES_X - WORDS_X - 1,
+			  is_running ? STYLE_STRONG : STYLE_TEXT, failover_step_words(f, steps[i]));
+		if (f->step_sources[steps[i]] > 1)
+			draw_sources(p, y, f, steps[i]);
+	}
 }
 
 static void last_failover_draw(struct view *v, const struct view_context *c, const struct pane *p,
 			       bool focused)
 {
-	const struct last_failover *l = last_of(v);
-	struct pane in = view_frame(v, p, "", focused);
-	size_t first = 0;
-	int y;
+	const struct failover_record *f = newest(c);
+	const struct pane in = view_frame(v, p, "", focused);
 
-	(void)c;
-	if (!l->known) {
+	if (f)
+		draw_steps(&in, draw_summary(&in, c, f), f);
+	else
 		view_say(&in, STYLE_DIM, "no failover seen");
-		return;
-	}
-	y = draw_line(&in, 0, STYLE_STRONG, l->title);
-	y = draw_line(&in, y, health_style(l->health), l->outcome);
-	y = draw_line(&in, y, STYLE_CRITICAL, l->lost);
-	y = draw_line(&in, y, STYLE_TEXT, l->unwritable);
-	y = draw_line(&in, y, STYLE_TEXT, l->started);
-	y = draw_line(&in, y, STYLE_DIM, l->led);
-	/* Where not all fit, the latest are what one waits for. */
-	if (in.height - y < (int)l->count)
-		first = l->count - (size_t)(in.height > y ? in.height - y : 0);
-	for (size_t i = first; i < l->count; i++, y++) {
-		const struct step_line *s = &l->steps[i];
-
-		pane_text_right(&in, y, 0, 9, STYLE_DIM, s->offset);
-		pane_text(&in, y, 11, 18,
-			  !l->over && i + 1 == l->count ? STYLE_STRONG : STYLE_TEXT, s->label);
-		draw_who(&in, y, 30, s->who);
-	}
 }
 
-static int last_failover_wanted_height(const struct view *v, const struct view_context *c, int width)
+static int last_failover_wanted_height(const struct view *v, const struct view_context *c,
+				       int width)
 {
 	(void)v, (void)c, (void)width;
 	return STEP_COUNT + 7;
@@ -204,7 +146,7 @@ const struct view_ops last_failover_view = {
     .name = "last-failover",
     .title = "Last failover",
     .topics = TOPIC_EVENTS | TOPIC_TOPOLOGY | TOPIC_HEALTH,
-    .state_size = sizeof(struct last_failover),
+    .state_size = sizeof(struct view),
     .rebuild = last_failover_rebuild,
     .draw = last_failover_draw,
     .copy = last_failover_copy,

@@ -4,12 +4,14 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/lost_writes/lost_writes.h"
 #include "views/failovers/failovers_private.h"
 
 #define LINE_COLUMNS 78 /* within the frame, on a screen of 80 */
+#define LIMIT_LEAST_MS 100 /* an upper bound must not be rounded down to 0.0 s */
 
 struct filling {
 	struct failovers *f;
@@ -85,9 +87,8 @@ static void leader_text(const struct failover_record *r, char *out, size_t size)
 		text_format(out, size, ", %s by Sentinel %s%s", verb, sentinel, epoch);
 }
 
-static void outage_text(const struct filling *w, char *out, size_t size)
+void failover_outage_text(const struct failover_record *r, int64_t now_ms, char *out, size_t size)
 {
-	const struct failover_record *r = w->r;
 	int64_t ms = failover_unwritable_ms(r);
 	char text[UNITS_BYTES];
 
@@ -98,9 +99,9 @@ static void outage_text(const struct filling *w, char *out, size_t size)
 		text_format(out, size, "writes waited %s", units_duration(ms, text));
 	else if (failover_may_have_waited(r))
 		text_format(out, size, "no master for up to %s, writes may have waited longer",
-			    units_duration(ms, text));
+			    units_duration(max_i64(ms, LIMIT_LEAST_MS), text));
 	else if (ms != FACT_UNKNOWN && failover_unwritable_is_limit(r))
-		text_format(out, size, "no writable master for at most %s", units_duration(ms, text));
+		text_format(out, size, "no writable master for at most %s", units_duration(max_i64(ms, LIMIT_LEAST_MS), text));
 	else if (failover_old_answered(r))
 		snprintf(out, size, "the old master answered all the time%s",
 			 ms == FACT_UNKNOWN ? ", but writes may have waited" : "");
@@ -108,11 +109,20 @@ static void outage_text(const struct filling *w, char *out, size_t size)
 		text_format(out, size, "no writable master for %s", units_duration(ms, text));
 	else if (!r->over && r->step_ms[STEP_LAST_REPLY] != 0)
 		text_format(out, size, "no writable master for %s, still none",
-			    units_duration(w->c->now_ms - r->step_ms[STEP_LAST_REPLY], text));
+			    units_duration(now_ms - r->step_ms[STEP_LAST_REPLY], text));
 	else if (r->over && r->step_ms[STEP_ABORTED] != 0 && r->step_ms[STEP_LOST] == 0 && r->origin == FAILOVER_OBSERVED)
 		snprintf(out, size, "the old master stayed up");
 	else
 		snprintf(out, size, "time without a writable master not known");
+}
+
+enum style_role failover_outcome_style(const struct failover_record *r)
+{
+	if (!r->over || failover_end_is_unknown(r))
+		return STYLE_WARNING;
+	if (r->step_ms[STEP_ABORTED])
+		return STYLE_CRITICAL;
+	return r->endpoints == FOLLOW_PENDING || r->abort_reason[0] ? STYLE_WARNING : STYLE_OK;
 }
 
 static void add_loss(struct filling *w)
@@ -146,12 +156,7 @@ static void add_summary(struct filling *w)
 	char wall[CLOCK_ISO_BYTES], text[FAILOVER_OUTCOME_BYTES], cause[SENTENCE_BYTES], leader[SENTENCE_BYTES];
 	char took[UNITS_BYTES];
 	int64_t end_ms = r->over ? failover_end_ms(r) : w->c->now_ms;
-	enum style_role style = !r->over		     ? STYLE_WARNING
-				: failover_end_is_unknown(r) ? STYLE_WARNING
-				: r->step_ms[STEP_ABORTED] ? STYLE_CRITICAL
-				: r->endpoints == FOLLOW_PENDING ? STYLE_WARNING
-				: r->abort_reason[0]	     ? STYLE_WARNING
-							     : STYLE_OK;
+	enum style_role style = failover_outcome_style(r);
 
 	/* Without Sentinels it is called as its old master. */
 	text_format(text, sizeof(text), "%s  %s%s%s to %s", clock_format_dated_ms(r->wall_ms, w->c->wall_ms, wall),
@@ -174,7 +179,7 @@ static void add_summary(struct filling *w)
 	add(w, LINE_TEXT, style, text);
 	if (failover_busy_text(r, text, sizeof(text)))
 		add(w, LINE_TEXT, STYLE_STRONG, text);
-	outage_text(w, text, sizeof(text));
+	failover_outage_text(r, w->c->now_ms, text, sizeof(text));
 	add(w, LINE_TEXT, failover_unwritable_ms(r) == 0 ? STYLE_TEXT : STYLE_STRONG, text);
 	add_loss(w);
 	failover_starter_text(r, text, sizeof(text));

@@ -1,6 +1,7 @@
 /* The dashboard: where its panes go. */
 #include "config.h"
 
+#include "model/failover/failovers.h"
 #include "tests/unit/helpers/worlds.h"
 #include "views/dashboard/vitals.h"
 
@@ -321,6 +322,29 @@ static void test_last_failover(void **state)
 	model_free(w.m);
 }
 
+/* After SENTINEL FAILOVER, the old master accepts writes beside the new one. */
+static void the_last_failover_has_the_outage_of_the_list(void **state)
+{
+	struct world w = shown_set();
+
+	(void)state;
+	kill_master(&w);
+	struct failover_record *f = (struct failover_record *)(uintptr_t)model_failover_at(w.m, 0);
+
+	f->cause = CAUSE_MANUAL;
+	f->step_ms[STEP_LAST_REPLY] = 0;
+	f->step_ms[STEP_ROLE_MASTER] = w.now;
+	f->stray_bytes = 5000;
+	char *list = draw_fresh(&failovers_view, &w, "", 40, 80);
+	char *pane = draw_fresh(&last_failover_view, &w, "", 20, 62);
+
+	assert_has(list, "the old master answered all the time");
+	assert_has(pane, "the old master answered all the time");
+	free(list);
+	free(pane);
+	model_free(w.m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -333,6 +357,7 @@ int main(void)
 	    cmocka_unit_test(test_tall_and_narrow),
 	    cmocka_unit_test(test_trouble_moves_no_pane),
 	    cmocka_unit_test(test_last_failover),
+	    cmocka_unit_test(the_last_failover_has_the_outage_of_the_list),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");
