@@ -183,7 +183,16 @@ void table_layout(struct table *t, struct list *l, int height, int width)
 
 /* --- drawing ------------------------------------------------------------------------------- */
 
-/* The arrow of a right-aligned title may take the gap on its left. */
+/* True if only the gap lies between column i and the title on its left. */
+static bool follows_title(const struct table *t, size_t i)
+{
+	while (i-- > 0)
+		if (t->width[i] > 0)
+			return t->columns[i].right && t->columns[i].title[0];
+	return false;
+}
+
+/* The arrow of a right-aligned title may take the gap on its left, or else the one on its right. */
 static void draw_title(const struct table *t, size_t i, const struct pane *p, int from)
 {
 	const struct table_column *column = &t->columns[i];
@@ -192,6 +201,8 @@ static void draw_title(const struct table *t, size_t i, const struct pane *p, in
 
 	if (column->right && used <= t->width[i]) {
 		x += t->width[i] - used - sorted;
+		if (x < t->x[i] && t->x[i] + used < p->width && follows_title(t, i))
+			x++;
 		room = used;
 	}
 	if (from > 0 && (x <= from || used == 0))

@@ -175,7 +175,8 @@ static struct pane draw_hint(const struct pane *line, const struct view_context 
 
 	if (width == 0 || room < width)
 		return *line;
-	pane_text(line, 0, room, width, alert_style(worst), text);
+	/* In the line's own colours, the hint would read as part of its sentence. */
+	pane_text(line, 0, room, width, own == HEALTH_CRITICAL ? STYLE_CRITICAL : alert_style(worst), text);
 	return pane_sub(line, 0, 0, 1, room - 1);
 }
 

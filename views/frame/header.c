@@ -421,15 +421,15 @@ static int tab_text(const struct tab *tab, enum tab_form form, char *out, size_t
 	return text_width(out);
 }
 
-/* Counts the problems and the doctor's warnings, which share a tab. */
+/* Counts the problems, or else the doctor's warnings. A sum would count many faults twice. */
 static void draw_count(const struct pane *p, int x, const struct view_context *c, enum style_role role)
 {
 	enum health health = c->judged ? c->judged->verdict.health : HEALTH_OK;
 	size_t count = health != HEALTH_OK && !c->discovering ? header_problem_count(c) : 0;
 
-	if (c->doctor && c->doctor->steady_warnings > 0) {
-		count += c->doctor->steady_warnings;
-		health = health_worse(health, c->doctor->has_critical ? HEALTH_CRITICAL : HEALTH_WARNING);
+	if (count == 0 && c->doctor) {
+		count = c->doctor->steady_warnings;
+		health = c->doctor->has_critical ? HEALTH_CRITICAL : HEALTH_WARNING;
 	}
 	if (count == 0)
 		return;

@@ -20,7 +20,7 @@ static const struct {
     [MARK_DATA_LOST] = {"data lost", STYLE_CRITICAL},
     [MARK_WRITES_LOST] = {"writes lost", STYLE_CRITICAL},
     [MARK_WRITES_KEPT] = {"writes missing", STYLE_WARNING},
-    [MARK_WRITE_STOP] = {NULL, STYLE_STRONG},
+    [MARK_WRITE_STOP] = {NULL, STYLE_WARNING},
     [MARK_NO_FAILOVER] = {"no failover", STYLE_WARNING},
     [MARK_NEW_MASTER] = {NEW_MASTER, STYLE_STRONG},
     [MARK_SAME_NAME] = {"name used twice", STYLE_STRONG},

@@ -298,6 +298,22 @@ static void a_master_is_found_from_another_deployment(void **state)
 	model_free(w.m);
 }
 
+static void the_arrow_of_the_order_cuts_no_title(void **state)
+{
+	struct world w = plain_world(3);
+	const struct view_context c = context(&w);
+	struct view *v = fleet_new(&c);
+
+	(void)state;
+	assert_true(v->ops->sort(v, "ops"));
+	char *text = draw_view(v, &c, 20, 80, false);
+
+	assert_has(text, " lag ops/s▼ ");
+	free(text);
+	view_free(v);
+	model_free(w.m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -307,6 +323,7 @@ cmocka_unit_test(a_sorted_table_keeps_the_master_under_the_cursor),
 cmocka_unit_test(a_master_is_found_from_another_deployment), cmocka_unit_test(test_selection_stays),
 	    cmocka_unit_test(test_sort_and_filter), cmocka_unit_test(test_settings_are_marked),
 	    cmocka_unit_test(test_kinds),
+	    cmocka_unit_test(the_arrow_of_the_order_cuts_no_title),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");

@@ -1,6 +1,7 @@
 /* The header with its alert line, and the footer. */
 #include "config.h"
 
+#include "analysis/doctor/doctor_summary.h"
 #include "base/text.h"
 #include "tests/unit/helpers/worlds.h"
 
@@ -484,6 +485,57 @@ static void test_title_has_the_host_name(void **state)
 	world_end(&w);
 }
 
+/* In the line's own colours, the name would read as part of the sentence that it interrupts. */
+static void another_critical_master_stands_apart_from_a_critical_line(void **state)
+{
+	struct world w = shown_set();
+	struct screen *s = open_screen(24, 120, false);
+	const struct pane whole = pane_whole(s);
+
+	(void)state;
+	add_lost_set(&w, "10.9.9.1", 77);
+	kill_master(&w);
+	const struct view_context c = first_context(&w, 2);
+
+	header_draw(&whole, &c, tabs, 5, 1);
+	screen_frame_end(s);
+	assert_int_equal(screen_role_at(s, 1, 1), STYLE_ALERT_CRITICAL);
+	assert_int_equal(screen_role_at(s, 1, 118), STYLE_CRITICAL);
+	screen_close(s);
+	model_free(w.m);
+}
+
+/* The doctor finds a dead replica too, and calls it critical. */
+static void the_tab_counts_the_problems_or_else_the_findings(void **state)
+{
+	static const struct tab problems = {
+	    .key = '!', .name = "Problems", .short_name = "Problems", .has_count = true};
+	static struct doctor_summary doctor = {.steady_warnings = 3, .has_critical = true};
+	static const char *const counts[] = {"Problems(✖3)", "Problems(◐1)"};
+	struct world w = shown_set();
+
+	(void)state;
+	data_nodes_say(&w, 5880000, 0);
+	for (size_t i = 0; i < 2; i++) {
+		struct screen *s = open_screen(24, 80, false);
+		const struct pane whole = pane_whole(s);
+		struct view_context c = context(&w);
+		struct judged judged = {0};
+		struct buf out = BUF_INIT;
+
+		c.judged = &judged;
+		c.doctor = &doctor;
+		header_draw(&whole, &c, &problems, 1, 0);
+		screen_frame_end(s);
+		screen_dump(s, &out, false);
+		assert_has(buf_str(&out), counts[i]);
+		buf_free(&out);
+		screen_close(s);
+		link_state(&w, id_of(&w, "10.0.0.2", 6379), LINK_FAILED, "connection refused");
+	}
+	model_free(w.m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -501,6 +553,8 @@ int main(void)
 	    cmocka_unit_test(test_what_gives_way),
 	    cmocka_unit_test(test_a_resync_risk_names_the_lag),
 	    cmocka_unit_test(test_title_has_the_host_name),
+	    cmocka_unit_test(another_critical_master_stands_apart_from_a_critical_line),
+	    cmocka_unit_test(the_tab_counts_the_problems_or_else_the_findings),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");
