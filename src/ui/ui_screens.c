@@ -175,8 +175,20 @@ void ui_show(struct ui *ui, size_t screen)
 	ui_all_stale(ui);
 }
 
+static void show_first_cluster(struct ui *ui)
+{
+	FOR_EACH_DEPLOYMENT(d, ui_model(ui)) {
+		if (d->kind != KIND_CLUSTER)
+			continue;
+		ui_show_deployment(ui, d->id);
+		return;
+	}
+}
+
 void ui_go_to(struct ui *ui, size_t screen)
 {
+	if (screen == SCREEN_SLOTS && ui_shown_kind(ui) != KIND_CLUSTER)
+		show_first_cluster(ui); /* the tab is there for every deployment */
 	if (ui->views[screen] != NULL && !ui_view_applies(ui, ui->views[screen])) {
 		app_notice(ui->app, HEALTH_UNKNOWN, "only a cluster has %s", ui->views[screen]->ops->name);
 		return;

@@ -195,7 +195,7 @@ static const struct golden_case golden_cases[] = {
 	{ "fleet-next-120", "fleet", "+node-fail", 1, 100, 120, 36, COLOUR, "]", 0 },
 	/* a row that was selected in the one before selects none here */
 	{ "fleet-next-sheet-120", "fleet", NULL, 0, 2500, 120, 36, COLOUR, "jjj]", SHEET },
-	{ "fleet-next-word-80", "fleet", NULL, 0, 2500, 80, 24, COLOUR, "6jjjjjjjj<Enter>]", 0 },
+	{ "fleet-slots-80", "fleet", NULL, 0, 2500, 80, 24, COLOUR, "14", 0 },
 	{ "fleet-next-nodes-80", "fleet", NULL, 0, 2500, 80, 24, COLOUR, "7jjj]", 0 },
 
 	/* --- Valkey: a crash under Sentinels, a cluster failed over by hand ------------------------------ */
