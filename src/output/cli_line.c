@@ -74,16 +74,6 @@ static size_t login_of(struct cli_line *l, const struct cli_call *call)
 	return l->login_count - 1;
 }
 
-void cli_line_add_password(struct cli_line *l, const struct cli_call *call)
-{
-	size_t login = login_of(l, call);
-
-	if (login == 0)
-		buf_addstr(l->text, "$REDISCLI_AUTH");
-	else
-		buf_addf(l->text, "$pw%zu", login);
-}
-
 void cli_line_add_call(struct cli_line *l, const struct cli_call *call, bool with_address)
 {
 	struct argv_list options = {0};

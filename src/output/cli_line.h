@@ -37,8 +37,6 @@ struct cli_line {
 
 /* Appends the call, to which the caller adds its command. */
 void cli_line_add_call(struct cli_line *l, const struct cli_call *call, bool with_address);
-/* Appends "$" and the name of the variable that has the call's password. */
-void cli_line_add_password(struct cli_line *l, const struct cli_call *call);
 /* Adds what gets the passwords, and frees all but the text. */
 void cli_line_end(struct cli_line *l);
 

@@ -175,7 +175,7 @@ static void add_details(const struct ui *ui, struct remedy_dialog *d)
 	add_omitted(choice, &servers, d->content);
 	if (r->moves_slots || servers.source)
 		warn_of_functions(ui->app->model, choice, d->content);
-	if (r->command)
+	if (r->command || r->shown)
 		add_command(ui, d, r, &servers);
 }
 
@@ -202,12 +202,13 @@ static void describe_keys(const struct ui *ui, struct remedy_dialog *d)
 {
 	const struct keymap *keys = &ui->app->options->config.keys;
 	const struct node *next = model_node(ui->app->model, d->next_id);
+	bool can_connect = d->copied.len > 0 || !remedy_row(d->choices[d->selected].id)->command;
 	char key[KEYMAP_HINT_BYTES];
 
 	text_format(d->keys, sizeof(d->keys), "%s", d->count > 1 ? "Up/Down chooses" : "");
 	if (opens_something(remedy_row(d->choices[d->selected].id)))
 		text_append(next_hint(d), sizeof(d->keys), "Enter opens it");
-	if (next && d->copied.len > 0 && !app_is_read_only(ui->app, next->deployment_id))
+	if (next && can_connect && !app_is_read_only(ui->app, next->deployment_id))
 		text_append(next_hint(d), sizeof(d->keys), "%s: %s on %s",
 			    keymap_hint(keys, CMD_CLI, key), cli_name_for(next->info.valkey),
 			    node_short_name(ui->app->model, next));

@@ -140,6 +140,24 @@ interrupt() {
 	cli "$1" incr '{b}count' >/dev/null
 }
 
+# follows NAME SOURCE TARGET: types the steps at the clients' prompts, and stops at an error.
+follows() {
+	local steps step keys
+	echo "$1" >>"$WORK/ran"
+	IFS=';' read -ra steps <<<"$(line_of "$1" | sed 's/; /;/g')"
+	for step in "${steps[@]}"; do
+		step=${step/<password>/$PASSWORD}
+		[[ $step != *GETKEYSINSLOT* ]] || keys=$(cli "$2" --no-raw <<<"$step" | sed 's/^ *[0-9]*) //' | paste -sd ' ')
+		case $step in
+		*GETKEYSINSLOT* | repeat*) echo OK ;;
+		MIGRATE*) cli "$2" <<<"${step%<those keys>}$keys" ;;
+		"on the target, "*) cli "$3" <<<"${step#*, }" ;;
+		*"the same on the target") cli "$3" <<<"${steps[-2]}" ;;
+		*) cli "$2" <<<"${step#here, }" ;;
+		esac | grep -qx OK || return
+	done
+}
+
 state_at() {
 	echo "$(cli "$1" cluster countkeysinslot "$SLOT") $(cli "$1" get '{b}count') $(cli "$1" exists "${ODD_KEYS[@]}")"
 }
@@ -151,23 +169,15 @@ for key in '{b}'{1..30} '{b}count' "${ODD_KEYS[@]}"; do cli "$A" set "$key" 0 >/
 
 interrupt "$A" "$B"
 wait_for 60 "the open slot is found" list "$A" "$A" finish-migration
-cli "$A" acl setuser default -migrate >/dev/null
-check "the migration is not ended while keys are left" fails finish-migration
-equal "the line stops at the first error" 1 "$(grep -c . "$WORK/output")"
-cli "$A" acl setuser default +migrate >/dev/null
-check finish-migration runs finish-migration
+check "the source keeps the slot while keys are left" grep -q ERR <(cli "$A" cluster setslot "$SLOT" node "$(id_of "$B")" 2>&1)
+check finish-migration follows finish-migration "$A" "$B"
 equal "the target has all keys, with the newer value" "35 1 4" "$(state_at "$B")"
 wait_check 60 "and the slot is closed" cluster_is_consistent
 
 interrupt "$B" "$A"
 cli "$A" cluster setslot "$SLOT" stable >/dev/null
-ODD_PASSWORD="it's \"\$(exit)\" \\"
-(umask 077 && printf '%s\n' "$ODD_PASSWORD" >"$WORK/odd-password")
-for port in "${NODES[@]}"; do cli "$port" acl setuser default ">$ODD_PASSWORD" >/dev/null; done
-LOGIN=(--pass-file "$WORK/odd-password")
 wait_for 60 "the half-open slot is found" list "$B" "$A" resume-migration
-check "resume-migration, with quotes in the password" runs resume-migration "$ODD_PASSWORD"
-LOGIN=()
+check resume-migration follows resume-migration "$B" "$A"
 equal "no key of a half-open slot is lost" "35 2 4" "$(state_at "$A")"
 wait_check 60 "and that slot is closed too" cluster_is_consistent
 

@@ -60,7 +60,9 @@ static void list_for(const struct app *app, const struct node *n, struct buf *ou
 			continue;
 		choice.about =
 		    (struct problem){.deployment_id = n->deployment_id, .node_id = n->id};
-		if (!remedy_line(app, &choice, &line))
+		if (!remedy_row(id)->command)
+			remedy_command(app, &choice, &line);
+		else if (!remedy_line(app, &choice, &line))
 			buf_reset(&line);
 		buf_addf(out, "%s\t%s\n", remedy_row(id)->name, buf_str(&line));
 		buf_free(&line);

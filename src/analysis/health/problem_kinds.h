@@ -31,7 +31,7 @@
 	"[{can repair}type :repair to clean up the switchover|repair the switchover in a session " \
 	"that may change servers]"
 #define UNOWNED_SLOTS    "see \"Slots without an owner\" in the runbook"
-#define FINISH_MIGRATION "finish the migration[{in full} (:to-copy shows the command)]"
+#define FINISH_MIGRATION "finish the migration[{in full} (:to-copy shows the steps)]"
 #define SAVE_AGAIN       "BGSAVE once it can write to its disk again[{in full} ({disk facts})]"
 #define NAME_REPLICA     "{needed} of {of} Sentinels {sends|send} clients to replica {other}"
 #define MORE_MEMORY      "raise maxmemory[{in full} ({memory facts})]"

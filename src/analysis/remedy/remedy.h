@@ -55,7 +55,7 @@ struct remedy {
 	const char *action, *value; /* the action's name or the `:` line, and a value to propose */
 	const char *setting;        /* of a data node, for the action `set` */
 	const char *command, *risk;
-	const char *shown;   /* stands for a command that needs a shell */
+	const char *shown; /* stands for a command that needs a shell, or lists steps without one */
 	const char *changes; /* what it changes, if that is not just the listed servers */
 	const char *prompt;  /* the command's last argument is this secret */
 	bool needs_name;     /* the command needs remedy_choice.name */

@@ -154,33 +154,27 @@ COMMAND(DEL_NODE, AT_EMPTY_MASTER, WHEN_NOT_STOPPED, "del-node",
 	.command = "{cluster cli} --cluster del-node {address} {id}",
 	.risk = "it starts immediately, and gives that master's replicas to other masters")
 /*
- * `--cluster fix` can delete keys here. The source gets SETSLOT NODE first, because it refuses that
- * while it has keys; the target would take the slot, and the source would then delete them.
+ * No short line does this: `--cluster fix` can delete keys here, and `--cluster reshard` refuses an
+ * open slot. The source gets SETSLOT NODE first, because it refuses that while it has keys; the
+ * target would take the slot, and the source would then delete them.
  */
 #define FINISH                                                                                     \
-	"{cli} --no-raw CLUSTER GETKEYSINSLOT {slot} 1000000 | grep '\"' | (while read -r n key; " \
-	"do {auth cli} --quoted-input MIGRATE {other host} {other port} \"$key\" 0 60000 "         \
-	"REPLACE{auth} || exit; done) && {cli} CLUSTER SETSLOT {slot} NODE {other id} && {other "  \
-	"cli} CLUSTER SETSLOT {slot} NODE {other id}"
-#define FINISH_SHOWN                                                                               \
-	"MIGRATE for each key of CLUSTER GETKEYSINSLOT {slot}, then CLUSTER SETSLOT {slot} NODE "  \
-	"{other id} here and at the target"
+	"CLUSTER GETKEYSINSLOT {slot} 100; MIGRATE {other host} {other port} \"\" 0 60000 "        \
+	"REPLACE{auth} KEYS <those keys>; repeat both until no key is left; CLUSTER SETSLOT "      \
+	"{slot} NODE {other id}; only after its OK, the same on the target"
 #define FINISH_RISK                                                                                \
 	"first make sure that the resharding tool has stopped. A large key stalls both masters. "  \
-	"It fails without loss while keys of the slot are left, as in another database"
+	"Stop at any error, or the source can delete the keys that are left"
 COMMAND(FINISH_MIGRATION, AT_MIGRATION, WHEN_NOT_STOPPED, "finish-migration",
 	"move the slot's remaining keys, and end the migration", .words = "stalled open slot fix",
-	.command = FINISH, .shown = FINISH_SHOWN, .risk = FINISH_RISK)
+	.shown = FINISH, .risk = FINISH_RISK)
 COMMAND(RESUME_MIGRATION, AT_HALF_OPEN, WHEN_NOT_STOPPED, "resume-migration",
 	"reopen the slot, move its remaining keys, and end the migration",
 	.words = "half-open slot fix",
-	.command = "{other cli} CLUSTER SETSLOT {slot} IMPORTING {id} && {cli} CLUSTER SETSLOT "
-		   "{slot} MIGRATING {other id} && " FINISH,
-	.shown =
-	    "CLUSTER SETSLOT {slot} IMPORTING at the target and MIGRATING here, then " FINISH_SHOWN,
+	.shown = "on the target, CLUSTER SETSLOT {slot} IMPORTING {id}; here, CLUSTER SETSLOT "
+		 "{slot} MIGRATING {other id}; " FINISH,
 	.risk = FINISH_RISK)
 #undef FINISH
-#undef FINISH_SHOWN
 #undef FINISH_RISK
 
 /* --- commands that change a server --- */

@@ -1,12 +1,11 @@
 /*
  * The placeholders of remedy_table.h:
  *
- *   {cli}, {other cli}   redis-cli for the server, and for the target of a migration
+ *   {cli}                redis-cli for the server
  *   {source cli}         the same for the master whose functions are copied
  *   {cluster cli}        redis-cli without a server, for --cluster and its {address}
  *   {own client}         the name of the client on the server's own host
- *   {auth cli}, {auth}   the start and the end of a MIGRATE, which reads the target's password
- *                        from a pipe
+ *   {auth}               the option with which MIGRATE logs in to its target
  *   {id}, {port}, {other id}, {other host}, {other port}, {slot}, {group}, {dir}, {name}, {value}
  *
  * A remedy with a prompt gets that secret as its last argument, through a pipe.
@@ -78,36 +77,17 @@ static void add_address(struct writer *w)
 	buf_addf(w->out, ":%u", w->n->addr.port);
 }
 
-static bool find_target_login(const struct writer *w, struct cli_call *out)
-{
-	return cli_call_of(w->app, w->app->model, w->servers.target, out) && out->needs_password;
-}
-
-/* The shell's own printf gets the password, so it is in no process's arguments. */
-static void add_auth_call(struct writer *w)
-{
-	struct cli_call target;
-	bool has_login = find_target_login(w, &target);
-
-	if (has_login) {
-		buf_addstr(w->out, "printf %s \"");
-		cli_line_add_password(&w->line, &target);
-		buf_addstr(w->out, "\" | ");
-	}
-	add_call(w, w->n, false);
-	buf_addstr(w->out, has_login ? " -x" : "");
-}
-
 static void add_auth(struct writer *w)
 {
 	struct cli_call target;
 
-	if (!find_target_login(w, &target))
+	if (!cli_call_of(w->app, w->app->model, w->servers.target, &target) ||
+	    !target.needs_password)
 		return;
+	buf_addstr(w->out, target.user ? " AUTH2 " : " AUTH");
 	if (target.user)
-		shell_add_word(w->out, " AUTH2 ", target.user);
-	else
-		buf_addstr(w->out, " AUTH");
+		add_word(w, target.user);
+	buf_addstr(w->out, " <password>");
 }
 
 static void add_directory(struct writer *w)
@@ -148,8 +128,6 @@ static void add_placeholder(struct writer *w, const char *name)
 		add_group_name(w);
 	else if (strcmp(name, "cli") == 0)
 		add_call(w, w->n, false);
-	else if (strcmp(name, "other cli") == 0)
-		add_call(w, w->servers.target, false);
 	else if (strcmp(name, "source cli") == 0)
 		add_call(w, w->servers.source, false);
 	else if (strcmp(name, "cluster cli") == 0)
@@ -158,8 +136,6 @@ static void add_placeholder(struct writer *w, const char *name)
 		add_address(w);
 	else if (strcmp(name, "auth") == 0)
 		add_auth(w);
-	else if (strcmp(name, "auth cli") == 0)
-		add_auth_call(w);
 	else if (strcmp(name, "other port") == 0)
 		buf_addf(w->out, "%u", w->servers.target->addr.port);
 	else if (strcmp(name, "slot") == 0)
@@ -189,9 +165,9 @@ static void expand(struct writer *w, const char *template)
 
 /* --- the command and the line ----------------------------------------------------------------- */
 
-static bool start(struct writer *w, const struct remedy *r)
+static bool start(struct writer *w, const char *template)
 {
-	if (!r->command || !remedy_servers_of(w->app->model, w->choice, &w->servers))
+	if (!template || !remedy_servers_of(w->app->model, w->choice, &w->servers))
 		return false;
 	w->n = w->servers.nodes[0];
 	return true;
@@ -202,16 +178,16 @@ bool remedy_command(const struct app *app, const struct remedy_choice *choice, s
 	static const char client[] = "{cli} ";
 	const struct remedy *r = remedy_row(choice->id);
 	struct writer w = {.app = app, .choice = choice, .out = out};
-
-	if (!start(&w, r))
-		return false;
 	const char *template = r->shown ? r->shown : r->command;
-	bool is_for_prompt = text_starts_with(template, client) && template[strlen(client)] != '-';
+
+	if (!start(&w, template))
+		return false;
+	bool has_client = text_starts_with(template, client) && template[strlen(client)] != '-';
 
 	w.is_bare = r->kind == REMEDY_IS_COMMAND;
-	expand(&w, is_for_prompt ? template + strlen(client) : template);
+	expand(&w, has_client ? template + strlen(client) : template);
 	buf_addstr(out, r->prompt ? " <secret>" : "");
-	return is_for_prompt;
+	return has_client || !r->command;
 }
 
 /* The servers are listed with the replicas first. A check's command runs on one host. */
@@ -221,7 +197,7 @@ bool remedy_line(const struct app *app, const struct remedy_choice *choice, stru
 	struct writer w = {
 	    .app = app, .choice = choice, .out = out, .line = {.text = out, .secret = r->prompt}};
 
-	if (!start(&w, r))
+	if (!start(&w, r->command))
 		return false;
 	expand(&w, r->command);
 	for (size_t i = 1; i < w.servers.count && r->kind != REMEDY_IS_CHECK; i++) {

@@ -103,7 +103,7 @@ static void every_remedy_is_complete(void **state)
 			continue;
 		assert_int_equal(remedy_named(r->name), id);
 		assert_non_null(r->risk);
-		assert_null(strpbrk(r->command, "<\n"));
+		assert_true(r->command ? !strpbrk(r->command, "<\n") : r->shown != NULL);
 	}
 }
 

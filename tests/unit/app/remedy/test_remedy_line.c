@@ -137,8 +137,10 @@ static void migrate_logs_in_as_the_user_of_its_target(void **state)
 	source->member->open = mem_realloc(source->member->open, sizeof(struct open_slot));
 	source->member->open[0] = (struct open_slot){.peer_id = rig_node(p, VOTER)->id};
 	source->member->open_count = 1;
-	remedy_line(p->app, &choice, &line);
-	assert_non_null(strstr(buf_str(&line), "REPLACE AUTH2 mover "));
+	assert_false(remedy_line(p->app, &choice, &line));
+	assert_int_equal(line.len, 0);
+	assert_true(remedy_command(p->app, &choice, &line));
+	assert_non_null(strstr(buf_str(&line), "REPLACE AUTH2 mover <password> KEYS "));
 	buf_free(&line);
 	rig_end("remedy/migrate");
 }
