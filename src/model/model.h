@@ -515,6 +515,8 @@ struct loss_record {
 	char backup[ENDPOINT_TEXT_BYTES]; /* the server whose backup has the lost data */
 	bool is_restart, is_announced, is_acknowledged;
 	bool is_after_return; /* an old master accepted the writes after it had restarted */
+	bool is_remainder;    /* a later master has restored the older part of the lost data */
+	bool is_span_open;    /* lost.written_ms is from before the old master fell silent */
 };
 
 /* The keys that a group's master had last, and what became of them: analysis/replication/data_loss.h. */

@@ -69,6 +69,17 @@ static bool is_near(const struct choice *c, const struct incident_fact *f, enum 
 	return has_fact(c, first, last, f->from_ms - SAME_FAULT_MS, f->to_ms + SAME_FAULT_MS);
 }
 
+/* Returns the time after which a new outage is no longer the request's. */
+static int64_t settled_ms(const struct choice *c, const struct incident_fact *request)
+{
+	int64_t limit_ms = request->to_ms + SAME_FAULT_MS;
+
+	for (const struct incident_fact *f = c->facts; f < c->end; f++)
+		if (f->kind == IF_PROMOTION && f->from_ms >= request->from_ms)
+			limit_ms = min_i64(limit_ms, f->from_ms + NOTICED_MS);
+	return limit_ms;
+}
+
 /* A request during an outage is an attempt to end it. */
 static bool did_harm(const struct choice *c, const struct incident_fact *request)
 {
@@ -77,8 +88,7 @@ static bool did_harm(const struct choice *c, const struct incident_fact *request
 	return !has_fact(c, IF_NO_MASTER, IF_REFUSED, request->from_ms, before_ms) &&
 	       !has_fact(c, IF_MASTER_FAULT, IF_MASTER_FAULT, before_ms - SAME_FAULT_MS,
 			 request->to_ms + SAME_FAULT_MS) &&
-	       (has_fact(c, IF_NO_MASTER, IF_REFUSED, request->from_ms,
-			 request->to_ms + SAME_FAULT_MS) ||
+	       (has_fact(c, IF_NO_MASTER, IF_REFUSED, request->from_ms, settled_ms(c, request)) ||
 		has_fact(c, IF_LOSS, IF_MAYBE_LOSS, before_ms, request->to_ms + LOSS_FOLLOWS_MS));
 }
 

@@ -7,6 +7,7 @@
 #include "analysis/events/event_format.h"
 #include "analysis/health/health.h"
 #include "analysis/health/outages.h"
+#include "analysis/reach/cause_text.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/status_line/headline.h"
 #include "base/text.h"
@@ -15,6 +16,7 @@
 #include "model/presence.h"
 
 #define REVISION_MS   5000  /* a cause that is replaced so soon was only a first guess */
+#define OVERLAP_MS    1000  /* a cause that outlasts the next one by more was not replaced */
 #define STALL_SEEN_MS 1000  /* from the end of a stall to its event */
 #define SAME_LOSS_MS  10000 /* between two events about one loss */
 
@@ -260,12 +262,13 @@ static bool is_action_on(const char *subject, const struct event *e)
 	return e->kind == EVENT_ACTION && !is_check(e) && strcmp(subject, e->subject) == 0;
 }
 
-static bool revises(const struct event *e, const struct event *later)
+static bool revises(const struct model *m, const struct event *e, const struct event *later)
 {
 	int64_t after_ms = later->mono_ms - e->mono_ms;
 
 	if (e->kind == EVENT_CAUSE)
-		return later->kind == EVENT_CAUSE && after_ms < REVISION_MS;
+		return later->kind == EVENT_CAUSE && after_ms < REVISION_MS &&
+		       cause_last_seen_ms(m, e) <= later->mono_ms + OVERLAP_MS;
 	if (e->kind == EVENT_ACTION)
 		return is_action_on(e->subject, later) && later->severity != SEVERITY_WARNING;
 	if (!is_about_kept_writes(later) || strcmp(e->addr, later->addr) != 0)
@@ -286,7 +289,7 @@ static bool is_interim(const struct incident_scope *s, const struct event *e)
 	       later->mono_ms <= s->now_ms) {
 		if (later->deployment_id != e->deployment_id)
 			continue;
-		if (revises(e, later))
+		if (revises(s->m, e, later))
 			return true;
 		if (e->kind == EVENT_ACTION && is_action_on(e->subject, later))
 			break;
@@ -343,6 +346,28 @@ static void describe_action(const struct event *e, char text[static EVENT_DESCRI
 		    (int)strcspn(name, ":"), name, by && by > name ? by : "");
 }
 
+/* Returns the event that ends the alert about e's loss, or NULL if another loss comes first. */
+static const struct event *end_of_loss(const struct incident_scope *s, const struct event *e)
+{
+	const struct event *later = e;
+
+	while ((later = event_log_from(model_events(s->m), later->seq + 1)) &&
+	       later->mono_ms <= s->now_ms)
+		if (later->group_id == e->group_id &&
+		    (later->kind == EVENT_DATA_LOST || later->kind == EVENT_DATA_BACK))
+			return later->kind == EVENT_DATA_BACK ? later : NULL;
+	return NULL;
+}
+
+static void describe_loss(const struct model *m, const struct event *e,
+			  char text[static EVENT_DESCRIPTION_BYTES])
+{
+	char loss[SENTENCE_BYTES];
+
+	data_loss_describe_event(m, e, loss, sizeof(loss));
+	text_format(text, EVENT_DESCRIPTION_BYTES, "%s: %s", e->addr, loss);
+}
+
 /* The advice in an event is out of date by the time of a report. */
 static void describe_event(const struct model *m, const struct event *e,
 			   char text[static EVENT_DESCRIPTION_BYTES])
@@ -355,8 +380,7 @@ static void describe_event(const struct model *m, const struct event *e,
 		text_format(text, EVENT_DESCRIPTION_BYTES, "%.*s", (int)e->n[CAUSE_BRIEF_BYTES],
 			    e->detail);
 	else if (e->kind == EVENT_DATA_LOST && e->n[LOSS_SUMMARY_BYTES] > 0)
-		text_format(text, EVENT_DESCRIPTION_BYTES, "%s: %.*s", e->addr,
-			    (int)e->n[LOSS_SUMMARY_BYTES], e->detail);
+		describe_loss(m, e, text);
 	else if (e->kind == EVENT_DATA_LOST && e->n[KEYS_BEFORE] > 0 && e->n[KEYS_AFTER] >= 0)
 		text_format(text, EVENT_DESCRIPTION_BYTES, "master %s had only %lld of %lld keys",
 			    e->addr, (long long)e->n[KEYS_AFTER], (long long)e->n[KEYS_BEFORE]);
@@ -411,7 +435,6 @@ static enum fact_kind kind_of(const struct model *m, const struct event *e)
 	    [EVENT_CLIENTS_REFUSED] = IF_FAULT,
 	    [EVENT_ENDPOINT_WRONG] = IF_FAULT,
 	    [EVENT_STARTED_BY] = IF_OPERATOR,
-	    [EVENT_DATA_BACK] = IF_KEPT,
 	    [EVENT_REPLICA_STUCK] = IF_SYMPTOM,
 	    [EVENT_TILT] = IF_SYMPTOM,
 	    [EVENT_PROBLEM] = IF_SYMPTOM,
@@ -486,7 +509,11 @@ static void add_event(const struct incident_scope *s, const struct event *e,
 		return;
 	if (e->kind == EVENT_DATA_LOST || e->kind == EVENT_FLUSHED)
 		fact.extent = e->n[KEYS_BEFORE] - e->n[KEYS_AFTER];
+	const struct event *end = e->kind == EVENT_DATA_LOST ? end_of_loss(s, e) : NULL;
+
 	describe_event(s->m, e, text);
+	if (end)
+		text_append(text, sizeof(text), " (later: %s)", end->detail);
 	incident_fact_add(out, fact, "%s%s",
 			  e->kind == EVENT_WRITES_KEPT ? "lost unless given back: " : prefix, text);
 	add_possible_outage(s, e, fact, out);

@@ -28,6 +28,7 @@ struct open_outage {
 	enum event_kind opened_by;
 	uint32_t node_id;
 	bool is_confirmed; /* false: only redoubt's own connection may have failed */
+	bool has_timed_out;
 };
 
 struct outage_scan {
@@ -149,7 +150,8 @@ static void begin(struct outage_scan *r, const struct event *e, enum outage_kind
 		       .group_id = group_id_of(r->m, e)},
 	    .opened_by = e->kind,
 	    .node_id = e->node_id,
-	    .is_confirmed = is_confirmed};
+	    .is_confirmed = is_confirmed,
+	    .has_timed_out = silent_ms > LINK_NEVER_REPLIED};
 }
 
 /* The outage of a lost master ends with the promotion of another one at the latest. */
@@ -188,8 +190,12 @@ static void confirm(const struct outage_scan *r, const struct event *e)
 
 	if (!b)
 		return;
+	bool is_suspicion = e->kind == EVENT_SDOWN || e->kind == EVENT_NODE_PFAIL;
+
 	b->is_confirmed = true;
-	b->outage.kind = OUTAGE_NO_MASTER;
+	/* Under packet loss, single peers time out too, while the master serves on. */
+	if (!(is_suspicion && b->has_timed_out))
+		b->outage.kind = OUTAGE_NO_MASTER;
 }
 
 /* A restart confirms the outage, even if the master returned before any peer reported it down. */
@@ -256,7 +262,7 @@ static void read_event(struct outage_scan *r, const struct event *e, int64_t now
 
 	if (is_failure_of_link(r->m, e) && outage_event_is_of_master(r->m, e))
 		begin(r, e, OUTAGE_NO_ANSWER, is_standalone);
-	else if (e->kind == EVENT_SDOWN || e->kind == EVENT_NODE_PFAIL ||
+	else if (e->kind == EVENT_SDOWN || e->kind == EVENT_ODOWN || e->kind == EVENT_NODE_PFAIL ||
 		 e->kind == EVENT_NODE_FAIL)
 		confirm(r, e);
 	else if (e->kind == EVENT_LINK_BACK && find(r, EVENT_LINK_LOST, e))

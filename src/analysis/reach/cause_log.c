@@ -125,6 +125,24 @@ void cause_log_update(struct model *m, struct deployment *d)
 	d->logged_cause_count = kept;
 }
 
+int64_t cause_last_seen_ms(const struct model *m, const struct event *e)
+{
+	const struct deployment *d = model_deployment(m, e->deployment_id);
+	size_t len = (size_t)e->n[CAUSE_BRIEF_BYTES];
+	const struct event *later = e;
+
+	if (!d || len == 0)
+		return 0;
+	while ((later = event_log_from(model_events(m), later->seq + 1)))
+		if (later->deployment_id == d->id && strncmp(later->detail, e->detail, len) == 0 &&
+		    (later->kind == EVENT_CAUSE || later->kind == EVENT_CAUSE_OVER))
+			return later->kind == EVENT_CAUSE ? 0 : later->mono_ms - END_AFTER_MS;
+	for (size_t i = 0; i < d->logged_cause_count; i++)
+		if (strncmp(d->logged_causes[i].text, e->detail, len) == 0)
+			return d->logged_causes[i].last_ms;
+	return 0;
+}
+
 int64_t lost_hosts_forgotten_ms(const struct deployment *d)
 {
 	int64_t last_ms = 0;

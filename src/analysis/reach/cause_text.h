@@ -16,4 +16,7 @@ struct cause_text {
 
 void cause_describe(const struct format_ctx *s, const struct root_cause *c, struct cause_text *out);
 
+/* Returns when the cause of a +cause was last seen; 0 if it has spread, or that is not known. */
+int64_t cause_last_seen_ms(const struct model *m, const struct event *e);
+
 #endif

@@ -111,28 +111,86 @@ static void append_total(const struct loss *l, char *out, size_t size)
 	text_append(out, size, " in all");
 }
 
+/*
+ * A replaced master may have accepted more writes, unless it was seen after its demotion. The keys of
+ * a restarted master without a common history may all be new.
+ */
+static bool is_lower_bound(const struct loss *l, const struct loss_record *r)
+{
+	if (r->is_restart)
+		return r->fork.stream == 0 && r->keys_after > 0;
+	return l->old_master_id != 0 || r->lost.is_original || r->is_span_open;
+}
+
 /* Writes "4000 of 24000 keys lost (the last 41 s)"; if brief, only "4000 of 24000 keys". */
-static void write_amount(const struct loss_record *r, bool is_brief, char *out, size_t size)
+static void write_amount(const struct loss *l, const struct loss_record *r, bool is_brief,
+			 char *out, size_t size)
 {
 	int64_t span_ms = (r->lost.written_ms != 0 ? r->lost.written_ms : r->at_ms) - r->from_ms;
 	bool has_span = r->from_ms != 0 && span_ms >= 1000;
+	bool has_only_bytes = r->bytes > 0 && (r->keys_after > 0 || r->lost.keys == 0);
+	const char *bound = is_lower_bound(l, r) ? "at least " : "";
 	char text[UNITS_BYTES];
 
 	if (!r->is_after_return && r->keys_after > 0 && count_lost_keys(r) > 0)
-		text_format(out, size, "%lld of %lld keys",
+		text_format(out, size, "%s%lld of %lld keys", bound,
 			    (long long)(r->lost.keys - r->keys_after), (long long)r->lost.keys);
-	else if (r->bytes > 0 && (r->keys_after > 0 || r->lost.keys == 0))
+	else if (has_only_bytes && is_brief && has_span)
+		text_format(out, size, "%s%s of writes", bound, units_age(span_ms, text));
+	else if (has_only_bytes)
 		text_format(out, size, "%s%s of writes", is_brief ? "" : "about ",
-			    is_brief && has_span ? units_age(span_ms, text)
-						 : units_bytes(r->bytes, text));
+			    units_bytes(r->bytes, text));
 	else if (data_loss_is_partial(r) && count_lost_keys(r) == 0)
 		text_format(out, size, "writes");
 	else
-		text_format(out, size, "%s%lld key%s", r->is_after_return ? "writes to " : "",
-			    (long long)r->lost.keys, r->lost.keys == 1 ? "" : "s");
-	if (!is_brief)
-		text_append(out, size, has_span ? " lost (the last %s)" : " lost",
-			    units_age(span_ms, text));
+		text_format(out, size, "%s%s%lld key%s", r->is_after_return ? "writes to " : "",
+			    bound, (long long)r->lost.keys, r->lost.keys == 1 ? "" : "s");
+	if (is_brief)
+		return;
+	text_append(out, size, " lost");
+	if (has_span)
+		text_append(out, size, " (%sthe last %s)", bound, units_age(span_ms, text));
+}
+
+/* True if e is the first +data-lost of its group since the record's verdict. */
+static bool announces(const struct model *m, const struct event *e, const struct loss_record *r)
+{
+	const struct event_log *log = model_events(m);
+
+	if (r->verdict != VERDICT_LOST || !r->is_announced)
+		return false;
+	for (size_t i = 0; i < event_log_count(log); i++) {
+		const struct event *first = event_log_at(log, i);
+
+		if (first->kind == EVENT_DATA_LOST && first->group_id == e->group_id &&
+		    first->mono_ms >= r->at_ms)
+			return first == e;
+	}
+	return false;
+}
+
+void data_loss_describe_event(const struct model *m, const struct event *e, char *out, size_t size)
+{
+	const struct group *g = model_group(m, e->group_id);
+	const struct loss_record *r = NULL;
+	char logged[SENTENCE_BYTES];
+
+	if (g && announces(m, e, &g->loss.record))
+		r = &g->loss.record;
+	else if (g && announces(m, e, &g->loss.earlier))
+		r = &g->loss.earlier;
+	text_format(logged, sizeof(logged), "%.*s", (int)e->n[LOSS_SUMMARY_BYTES], e->detail);
+	const char *reason = strstr(logged, ": ");
+
+	if (!r || !reason) {
+		text_format(out, size, "%s", logged);
+		return;
+	}
+	write_amount(&g->loss, r, false, out, size);
+	if (r == &g->loss.record)
+		append_total(&g->loss, out, size);
+	text_append(out, size, "%s%s", reason,
+		    r->is_remainder ? ", and without older data that a promotion restored" : "");
 }
 
 /* True if the writes were lost on a returned old master, or on a detached replica: then the master
@@ -148,7 +206,7 @@ static bool was_detached(const struct model *m, const struct group *g, const str
 static void write_summary(const struct model *m, const struct group *g, const struct loss_record *r,
 			  char *out, size_t size)
 {
-	write_amount(r, false, out, size);
+	write_amount(&g->loss, r, false, out, size);
 	append_total(&g->loss, out, size);
 	text_append(out, size, ": %s",
 		    was_detached(m, g, r) ? "only a second master had them"
@@ -199,7 +257,7 @@ static void write_text(const struct model *m, const struct group *g, const char 
 	out->summary_at = strlen(out->text);
 	write_summary(m, g, r, out->text + out->summary_at, sizeof(out->text) - out->summary_at);
 	out->summary_len = strlen(out->text) - out->summary_at;
-	write_amount(r, true, amount, sizeof(amount));
+	write_amount(&g->loss, r, true, amount, sizeof(amount));
 	append_total(&g->loss, amount, sizeof(amount));
 	text_format(out->summary, sizeof(out->summary), "a %s %s ago lost %s%s",
 		    r->is_restart           ? "restart"

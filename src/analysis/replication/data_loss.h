@@ -25,6 +25,8 @@ struct loss_amount data_loss_amount(const struct loss_record *r);
 
 /* In +data-lost: the length of the detail without its advice. */
 enum { LOSS_SUMMARY_BYTES = KEYS_AFTER + 1 };
+/* Writes that part of a +data-lost, with the final figures if its loss is still recorded. */
+void data_loss_describe_event(const struct model *m, const struct event *e, char *out, size_t size);
 
 struct data_loss {
 	enum loss_cause cause;

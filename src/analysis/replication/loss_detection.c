@@ -256,6 +256,10 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 	if (l->record.verdict == VERDICT_NOT_KNOWN)
 		l->doubt_ms = m->now_ms;
 	clear_if_restored(m, g, kept);
+	if (!is_restart) {
+		loss_record_reduce(&l->earlier, master);
+		loss_record_reduce(&l->record, master);
+	}
 	l->old_master_id = old && !is_restart ? old->id : 0;
 	l->old_master_hung = false;
 	/* A second master's data is judged at its demotion. */

@@ -4,8 +4,10 @@
 #include "analysis/failover/latest_failover.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/replication/loss_settled.h"
+#include "base/number.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/lost_writes/stream_readers.h"
+#include "model/replication/lag_meter.h"
 #include "model/store.h"
 
 /* A flush is shown only briefly: it is either intended or soon noticed. */
@@ -140,6 +142,82 @@ static bool is_same_loss(const struct loss_record *r, const struct data_set *old
 		     : r->fork.stream == 0 && (copy_fork(old, &r->lost) || !old->is_original));
 }
 
+/* Returns how far the writes of `old` reach beyond the fork. */
+static int64_t bytes_after(const struct data_set *old, const struct stream_position *fork)
+{
+	bool has_later_stream = old->last_write.stream != fork->stream &&
+				old->changed_after.stream != old->lineage[0].stream;
+	const struct stream_position *end =
+	    has_later_stream ? data_set_reach(old, fork->stream) : &old->last_write;
+
+	return max_i64(end->offset - fork->offset, 0);
+}
+
+/*
+ * Dates the first write that a promoted replica lacks; 0: unknown. Its lag meter has the old master's
+ * offsets over time. The write rate changes, so it dates only a write after the meter's last sample.
+ */
+static int64_t first_missing_ms(const struct node *master, const struct data_set *old,
+				const struct stream_position *fork)
+{
+	const struct lag_meter *s = &master->lag_meter;
+	const struct offset_mark *last = s->mark_count > 0 ? &s->marks[s->mark_count - 1] : NULL;
+	int64_t bytes = bytes_after(old, fork);
+
+	if (bytes == 0 || !last || last->at_ms > old->at_ms)
+		return 0;
+	if (fork->offset < last->offset)
+		return lag_meter_passed_ms(s, fork->offset);
+	if (old->rate <= 0 || bytes / old->rate >= DATA_LOSS_ALERT_MS / 1000)
+		return 0;
+	return max_i64(last->at_ms,
+		       old->written_ms - (int64_t)(1000.0 * (double)bytes / (double)old->rate));
+}
+
+/* An old master may have hung while it was silent, and expires keys as it resumes. */
+static void update_lost_set(const struct model *m, const struct group *g, struct loss_record *r,
+			    const struct data_set *old)
+{
+	const struct node *left = model_node(m, g->comeback.left_id);
+	int64_t written_ms = r->lost.written_ms;
+
+	if (left && r->from_ms != 0 && written_ms != 0)
+		r->is_span_open |=
+		    written_ms < left->link.resumed_ms && left->link.resumed_ms <= old->written_ms;
+	r->lost = *old;
+	if (r->is_span_open)
+		r->lost.written_ms = written_ms;
+}
+
+void loss_record_reduce(struct loss_record *r, const struct node *master)
+{
+	const struct data_set *kept = &master->copy.held;
+	const struct stream_position *fork = copy_fork(kept, &r->lost);
+
+	if (r->verdict != VERDICT_LOST || r->is_after_return || kept->kind != DATA_KEYS || !fork)
+		return;
+	bool reaches_further = r->fork.stream == 0 ||
+			       (fork->stream == r->fork.stream && fork->offset > r->fork.offset);
+
+	if (!reaches_further || fork->offset < 0)
+		return;
+	r->fork = *fork;
+	r->bytes = bytes_after(&r->lost, fork);
+	r->from_ms = first_missing_ms(master, &r->lost, fork);
+	r->keys_after = kept->keys;
+	r->is_remainder = true;
+}
+
+/* True if `old` is a later state of the recorded data. Without a fork, only its keys measure it. */
+static bool adds_to_loss(const struct loss_record *r, const struct data_set *old,
+			 const struct stream_position *fork)
+{
+	if (fork)
+		return bytes_after(old, fork) > r->bytes;
+	return !r->is_restart && old->keys > r->lost.keys && copy_fork(old, &r->lost) &&
+	       old->written_ms > r->lost.written_ms;
+}
+
 void loss_record_verdict(struct model *m, struct group *g, const struct data_set *old,
 			 enum loss_verdict verdict, bool is_restart)
 {
@@ -147,12 +225,6 @@ void loss_record_verdict(struct model *m, struct group *g, const struct data_set
 	const struct data_set *kept = &master->copy.held;
 	const struct stream_position *fork = copy_fork(kept, old);
 	struct loss_record *r = &g->loss.record;
-	const struct stream_position *end =
-	    fork && old->last_write.stream != fork->stream &&
-		    old->changed_after.stream != old->lineage[0].stream
-		? data_set_reach(old, fork->stream)
-		: &old->last_write;
-	int64_t bytes = fork ? end->offset - fork->offset : 0;
 	/* A master in a crash loop returns to the same snapshot, and loses other writes each time. */
 	bool is_new = is_restart && old == &g->loss.served && verdict == VERDICT_LOST;
 	/* The next master may lack the writes that were given back, which is a loss of its own. */
@@ -166,7 +238,7 @@ void loss_record_verdict(struct model *m, struct group *g, const struct data_set
 	if (!is_new && g->loss.earlier.verdict == VERDICT_LOST &&
 	    data_set_reach(&g->loss.earlier.lost, old->lineage[0].stream))
 		return;
-	if (is_same ? verdict != VERDICT_LOST || bytes <= r->bytes
+	if (is_same ? verdict != VERDICT_LOST || !adds_to_loss(r, old, fork)
 		    : (is_shown || (g->loss.earlier.is_announced && !r->is_acknowledged)) &&
 			  (verdict != VERDICT_LOST || is_captured))
 		return;
@@ -183,14 +255,12 @@ void loss_record_verdict(struct model *m, struct group *g, const struct data_set
 					  .is_restart = is_restart};
 		if (fork && is_restart && g->loss.saved_ms != 0)
 			r->from_ms = g->loss.saved_ms;
-		else if (!is_restart && bytes > 0 && old->rate > 0 &&
-			 bytes / old->rate < DATA_LOSS_ALERT_MS / 1000)
-			r->from_ms =
-			    old->written_ms - (int64_t)(1000.0 * (double)bytes / (double)old->rate);
+		else if (fork && !is_restart)
+			r->from_ms = first_missing_ms(master, old, fork);
 	}
-	r->lost = *old;
+	update_lost_set(m, g, r, old);
 	r->fork = fork ? *fork : r->fork;
-	r->bytes = bytes > 0 ? bytes : 0;
+	r->bytes = fork ? bytes_after(old, fork) : 0;
 	m->changed |= TOPIC_HEALTH;
 }
 

@@ -25,6 +25,8 @@ int64_t loss_initial_keys(const struct node *master, bool is_restart);
 /* Records the verdict on `old`. Further copies of the same lost history extend that loss. */
 void loss_record_verdict(struct model *m, struct group *g, const struct data_set *old,
 			 enum loss_verdict verdict, bool is_restart);
+/* If the new master has a part of the lost data, leaves only the rest in the record. */
+void loss_record_reduce(struct loss_record *r, const struct node *master);
 /* Acknowledges the deployment's losses; 0 seconds withdraws that. */
 void loss_acknowledge(struct model *m, const struct deployment *d, int64_t seconds);
 

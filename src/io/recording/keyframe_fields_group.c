@@ -203,6 +203,8 @@ static const struct state_field fields_loss_record[] = {
 	BOOL(loss_record, is_after_return),
 	BOOL(loss_record, is_announced),
 	BOOL(loss_record, is_acknowledged),
+	BOOL(loss_record, is_remainder),
+	BOOL(loss_record, is_span_open),
 };
 RECORD_OF(loss_record, loss_record, NULL);
 

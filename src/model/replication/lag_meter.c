@@ -92,6 +92,14 @@ static int64_t delay_ms(const struct lag_meter *s, int64_t offset)
 	return (int64_t)guess_ms;
 }
 
+int64_t lag_meter_passed_ms(const struct lag_meter *s, int64_t offset)
+{
+	for (size_t i = 1; i < s->mark_count; i++)
+		if (s->marks[i - 1].offset <= offset && offset < s->marks[i].offset)
+			return (int64_t)time_at(&s->marks[i - 1], &s->marks[i], offset);
+	return 0;
+}
+
 enum delay_bound lag_meter_bound(const struct lag_meter *s)
 {
 	const struct offset_mark *first = s->marks, *last = &s->marks[s->mark_count - 1];

@@ -33,6 +33,8 @@ int64_t lag_meter_listed_bytes(int64_t master_offset, int64_t listed_offset);
 bool lag_meter_was_online(const struct node *n);
 /* Call after an INFO of n was stored. Updates the lag of n and of its replicas. */
 void lag_meter_update(struct model *m, struct node *n);
+/* Estimates when the master's stream passed `offset`. Returns 0 unless samples surround that time. */
+int64_t lag_meter_passed_ms(const struct lag_meter *s, int64_t offset);
 /* Qualifies s->delay_ms. The meter must have a mark. */
 enum delay_bound lag_meter_bound(const struct lag_meter *s);
 

@@ -150,6 +150,45 @@ static void a_silent_master_is_a_possible_outage(void **state)
 	expect("**Outage:** possible: master 21001", "**Outage:** none seen");
 }
 
+static void one_peers_timeout_does_not_prove_that_there_is_no_master(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 20000);
+	info_master(&w, OLD, 5000, "");
+	w.now += 3000;
+	info_replica(&w, NEW, OLD, 5000);
+	link_state(&w, id_at(&w, OLD), LINK_SILENT, "no reply");
+	model_node_event(w.m, EVENT_SDOWN, model_node(w.m, id_at(&w, OLD)), "");
+	w.now += 3000;
+	link_up(&w, OLD);
+	info_master(&w, OLD, 5000, "");
+	write_page(&w);
+	expect("**Outage:** no answer from the master for 6.0 s", "no master");
+}
+
+static void a_later_outage_is_not_caused_by_a_finished_switchover(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	info_master(&w, OLD, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	info_replica(&w, OLD, NEW, 5000);
+	info_master(&w, NEW, 5000, "");
+	for (int i = 0; i < 10; i++) {
+		tick(&w, 1000);
+		info_master(&w, NEW, 5000, "");
+		info_replica(&w, OLD, NEW, 5000);
+		info_replica(&w, OTHER, NEW, 5000);
+	}
+	link_refused(&w, NEW);
+	tick(&w, 5000);
+	write_page(&w);
+	expect("on request", "requested a failover (");
+}
+
 static void servers_that_are_down_are_named(void **state)
 {
 	struct world w = sentinel_world();
@@ -191,6 +230,8 @@ int main(void)
 	    cmocka_unit_test(a_restart_of_the_master_is_a_cause),
 	    cmocka_unit_test(a_stall_of_the_master_makes_clients_wait),
 	    cmocka_unit_test(a_silent_master_is_a_possible_outage),
+	    cmocka_unit_test(one_peers_timeout_does_not_prove_that_there_is_no_master),
+	    cmocka_unit_test(a_later_outage_is_not_caused_by_a_finished_switchover),
 	    cmocka_unit_test(servers_that_are_down_are_named),
 	    cmocka_unit_test(a_logged_cause_names_its_servers),
 	};

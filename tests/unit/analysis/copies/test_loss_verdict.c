@@ -4,6 +4,7 @@
 #include "analysis/status_line/headline.h"
 #include "model/history/history_import.h"
 #include "model/history/import_copies.h"
+#include "output/report.h"
 #include "tests/unit/helpers/actions.h"
 #include "tests/unit/helpers/kept_world.h"
 #include "tests/unit/helpers/outage_group.h"
@@ -192,6 +193,134 @@ static void each_rollback_to_one_snapshot_is_a_loss(void **state)
 		assert_has(status_line()->text, is_acknowledged ? "ago lost 2 of 502 keys"
 								: "2 of 502 keys, 7 keys in all");
 	}
+}
+
+static const char *first_page(void)
+{
+	static char text[4096];
+	const struct report_options options = {.deployment_id = only_deployment(&o.w)->id,
+					       .now_ms = o.w.now,
+					       .wall_ms = WALL + o.w.now - T0,
+					       .operator_name = "op",
+					       .version = "1"};
+	struct buf all = BUF_INIT;
+
+	report_write(o.w.m, &options, &all);
+	*strstr(all.data, "## Appendix") = '\0';
+	text_format(text, sizeof(text), "%s", all.data);
+	buf_free(&all);
+	return text;
+}
+
+/* The master restarts empty with 800 keys, of which its replicas have 500. */
+static void restart_empty_before_stale_replicas(enum deployment_kind kind)
+{
+	start(kind, PERSISTS_NOTHING);
+	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+	write_for(3, 0);
+	restart(0, AS_MASTER);
+	outage_run(&o, 3);
+	assert_int_equal(verdict(), VERDICT_LOST);
+	assert_has(verdict_text, "800 keys lost");
+}
+
+static void a_stale_replica_restores_a_part_of_a_loss(void **state)
+{
+	(void)state;
+	for (int new_keys = 0; new_keys <= 22; new_keys += 22) {
+		restart_empty_before_stale_replicas(KIND_SENTINEL);
+		if (new_keys > 0)
+			outage_write(&o, 0, new_keys);
+		outage_run(&o, 2);
+		outage_promote(&o, 1);
+		outage_run(&o, 5);
+		assert_int_equal(verdict(), VERDICT_LOST);
+		assert_has(verdict_text,
+			   new_keys > 0 ? " 322 keys in all" : "300 of 800 keys lost");
+		assert_has(first_page(), "300 of 800 keys lost");
+		assert_has(first_page(), "that a promotion restored");
+		assert_null(strstr(first_page(), ": 800 keys lost"));
+	}
+}
+
+static void a_count_is_a_lower_bound_until_the_old_master_is_demoted(void **state)
+{
+	(void)state;
+	FOR_EACH_KIND(kind)
+	{
+		restart_empty_before_stale_replicas(kind);
+		outage_write(&o, 0, 9);
+		outage_run(&o, 2);
+		outage_fail(&o, 0, IS_CUT_OFF);
+		outage_run(&o, 6);
+		outage_promote(&o, 1);
+		outage_write(&o, 0, 31);
+		outage_run(&o, 5);
+		assert_int_equal(verdict(), VERDICT_LOST);
+		assert_has(verdict_text, "at least 9 keys lost");
+		assert_has(first_page(), "at least 9 keys lost");
+		o.servers[0].is_blocked = true;
+		outage_reconnect(&o, 0);
+		outage_run(&o, 2);
+		outage_replicaof(&o, 0, 1);
+		outage_run(&o, 2);
+		o.servers[0].is_blocked = false;
+		outage_run(&o, 10);
+		assert_int_equal(verdict(), VERDICT_LOST);
+		assert_has(verdict_text, "40 keys lost");
+		assert_has(first_page(), ": 40 keys lost");
+	}
+}
+
+static void a_burst_does_not_shorten_the_span_of_a_loss(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_NOTHING);
+	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+	write_for(8, 0);
+	for (int batch = 0; batch < 20; batch++)
+		outage_write(&o, 0, 100);
+	outage_run(&o, 1);
+	outage_fail(&o, 0, IS_OFF);
+	outage_run(&o, 6);
+	outage_promote(&o, 1);
+	outage_run(&o, 5);
+	assert_int_equal(verdict(), VERDICT_LOST);
+	assert_has(verdict_text, "(at least the last 9 s)");
+	assert_has(status_line()->text, "at least 9 s of writes");
+}
+
+static void a_hang_does_not_lengthen_the_span_of_a_loss(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_NOTHING);
+	o.servers[0].is_blocked = o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+	write_for(3, 0);
+	outage_fail(&o, 0, IS_HUNG);
+	outage_run(&o, 6);
+	outage_promote(&o, 1);
+	outage_run(&o, 20);
+	outage_write(&o, 0, -50);
+	outage_reconnect(&o, 0);
+	outage_run(&o, 2);
+	outage_replicaof(&o, 0, 1);
+	outage_run(&o, 2);
+	assert_has(first_page(), "(at least the last 3 s)");
+}
+
+static void the_page_says_which_loss_was_restored(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_NOTHING);
+	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+	restart(0, AS_MASTER);
+	outage_run(&o, 2);
+	outage_write(&o, 0, 65);
+	outage_run(&o, 2);
+	outage_promote(&o, 1);
+	outage_run(&o, 5);
+	assert_has(first_page(), "500 keys lost: master restarted without them (later: the lost "
+				 "data is back); 7002: at least 65 keys lost");
 }
 
 static void the_history_keeps_a_loss_and_its_acknowledgement(void **state)
@@ -532,6 +661,11 @@ int main(void)
 	    cmocka_unit_test(heartbeats_after_a_snapshot_are_no_loss),
 	    cmocka_unit_test(a_crash_is_a_loss_only_if_the_successor_was_behind),
 	    cmocka_unit_test(each_rollback_to_one_snapshot_is_a_loss),
+	    cmocka_unit_test(a_stale_replica_restores_a_part_of_a_loss),
+	    cmocka_unit_test(a_count_is_a_lower_bound_until_the_old_master_is_demoted),
+	    cmocka_unit_test(a_burst_does_not_shorten_the_span_of_a_loss),
+	    cmocka_unit_test(a_hang_does_not_lengthen_the_span_of_a_loss),
+	    cmocka_unit_test(the_page_says_which_loss_was_restored),
 	    cmocka_unit_test(the_history_keeps_a_loss_and_its_acknowledgement),
 	    cmocka_unit_test(the_history_keeps_a_doubt),
 	    cmocka_unit_test(a_silent_replica_is_still_reconnected_after_a_hangup),

@@ -1,4 +1,5 @@
 /* Tests the causes of network faults. tests/live/reach injects the same faults into real servers. */
+#include "analysis/events/incidents.h"
 #include "tests/unit/helpers/three_hosts.h"
 
 #include "analysis/health/connect_advice.h"
@@ -58,6 +59,30 @@ static void healing_isolation_is_no_new_cause(void **state)
 	}
 	assert_int_equal(events_of(&n.w, EVENT_CAUSE), 1);
 	assert_int_equal(events_of(&n.w, EVENT_CAUSE_OVER), 1);
+	world_end(&n.w);
+}
+
+static void a_further_cause_does_not_replace_one_that_lasts(void **state)
+{
+	struct net n = net_new();
+	struct incident_facts facts = {0};
+	size_t faults = 0;
+
+	(void)state;
+	cut(&n, 0, 1);
+	run(&n, 3);
+	for (int from = 0; from <= REDOUBT; from++)
+		n.lost_ms[from][0][0] = n.w.now;
+	refuse(&n, 0, false);
+	run(&n, 10);
+	assert_int_equal(causes(&n)->count, 2);
+	incident_facts_collect(
+	    &(struct incident_scope){.m = n.w.m, .d = only_deployment(&n.w), .now_ms = n.w.now},
+	    &facts);
+	for (size_t i = 0; i < facts.count; i++)
+		faults += facts.items[i].kind == IF_FAULT;
+	assert_int_equal(faults, 2);
+	incident_facts_free(&facts);
 	world_end(&n.w);
 }
 
@@ -528,6 +553,7 @@ int main(void)
 	    cmocka_unit_test(dead_master_host_is_critical_before_down_after),
 	    cmocka_unit_test(blocked_link_blames_no_server),
 	    cmocka_unit_test(healing_isolation_is_no_new_cause),
+	    cmocka_unit_test(a_further_cause_does_not_replace_one_that_lasts),
 	    cmocka_unit_test(suspension_does_not_prolong_a_cause),
 	    cmocka_unit_test(other_traffic_shows_a_blocked_port),
 	    cmocka_unit_test(peers_show_that_only_redoubt_is_cut_off),
