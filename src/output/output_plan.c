@@ -245,7 +245,7 @@ static void add_kept_files(struct text_page *p, const struct plan_step *step)
 		text_page_verbatim(p, "to do", DETAIL_INDENT, buf_str(&line), true);
 		buf_free(&line);
 	}
-	add_detail(p, "start only if that succeeds; ", KEPT_FILES_UNTIL);
+	add_detail(p, "start only if that succeeds, or it has no files; ", KEPT_FILES_UNTIL);
 }
 
 static void add_details(struct text_page *p, const struct plan_step *step,

@@ -367,7 +367,7 @@ static void describe_kept_files(const struct plan_step *step, const struct node 
 	char text[SENTENCE_BYTES];
 
 	kept_files_line(n, step->servers->kept_files, &line);
-	ADD_LINE("keep files", "run this %s. If it fails, do not start the server",
+	ADD_LINE("keep files", "run this %s. If it fails, start no server that has files",
 		 kept_files_text(n, step->servers->kept_files, text));
 	ADD_LINE("y copies", "%s", buf_str(&line));
 	buf_free(&line);

@@ -78,8 +78,13 @@ void kept_files_line(const struct node *n, unsigned files, struct buf *out)
 		add_if_present(out, "ln", rdb ? rdb : "dump.rdb");
 	if (files & KEEPS_AOF)
 		add_aof(n, out);
-	/* With guessed paths, the line fails if it has found no file. */
-	buf_addstr(out, dir && rdb ? " && du -sh $k)" : " && du -sh $k/*)");
+	/* With guessed paths, the line fails unless it finds a file. An outage omits the AOF's copy. */
+	if (dir && rdb)
+		buf_addstr(out, " && du -sh $k)");
+	else if (files & KEEPS_AOF)
+		buf_addstr(out, " && du -sh $k/*)");
+	else
+		buf_addstr(out, " && { du -sh $k/* 2>/dev/null || ls -d appendonly*; })");
 }
 
 static void write_place(const struct node *n, char *out)

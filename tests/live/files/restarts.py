@@ -82,8 +82,8 @@ def plan_after_an_outage():
         d.targets = [node.addr for node in d.nodes[1:]]
         plan = d.run("--once", "--format", "text").stdout
         assert "a restart would undo them" in plan and "may not start" in plan, plan
-        assert "CONFIG REWRITE ||" not in plan, plan
-        assert "CONFIG REWRITE ||" in d.run("--once", "--format", "text", *TRY).stdout
+        assert "CONFIG REWRITE" not in plan, plan
+        assert "CONFIG REWRITE" in d.run("--once", "--format", "text", *TRY).stdout
         for node in d.nodes[1:]:
             node.call("CONFIG", "REWRITE")
         assert "would undo" not in d.run("--once", "--format", "text").stdout

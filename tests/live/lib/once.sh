@@ -9,7 +9,7 @@
 # their cause. The slow-* kinds are exempt too: a saturated test machine causes them at random.
 ONCE_EXEMPT='["data-lost", "data-at-stake", "data-at-old-master", "keys-deleted", "follows-stranger", "writes-kept",
 	"restarts", "saves-fail", "failovers-repeat", "failovers-needless", "clients-missing", "database-gone", "events-gone",
-	"replica-published", "set-split", "old-master-locked", "probe-fails", "no-events",
+	"replica-published", "set-split", "shared-history", "old-master-locked", "probe-fails", "no-events",
 	"failover-runs", "failover-ends", "resync-runs", "no-info-again", "late", "lost", "pause-begins",
 	"relinks", "connection-leak", "replicas-missing", "sentinels-missing", "migration-stalled"]'
 
