@@ -151,7 +151,7 @@ stage_failure() {
 	block "$B"
 	await " m$A  waiting .*paused writes"
 	await " m$B  waiting .*paused writes"
-	wait_check 30 "the wait and the progress are on standard error" grep -Eq "[1-9] of $COUNT moved.*paused writes.*so far" "$WORK/waits"
+	wait_check 30 "the wait and the progress are on standard error" grep -Eq "[1-9] of $COUNT moved.*paused writes.*waited" "$WORK/waits"
 	kill_node "$(new "$A")"
 	await_end
 	check "a failure is reported" grep -q " m$A  warning: not moved" "$WORK/steps"

@@ -43,7 +43,7 @@ logins_are_old() {
 }
 
 reports_logins() {
-	grep -q "whether 127.0.0.1:$M still refuses clients (. s so far, at most 12 s)" "$WORK/waits"
+	grep -q "whether 127.0.0.1:$M still refuses clients (waited . s, at most 12 s)" "$WORK/waits"
 }
 
 fail_logins
@@ -66,7 +66,7 @@ repeat "$R" 0.5 get key
 has_reader() { cli "$R" client list | grep -q cmd=get; }
 wait_for 30 "a client reads" has_reader
 check "so is a master with a client" run --switchover "127.0.0.1:$R" --yes "127.0.0.1:$R"
-check "the wait for it is reported" grep -q 'clients reconnect (. s so far)' "$WORK/waits"
+check "the wait for it is reported" grep -q 'clients reconnect (waited . s)' "$WORK/waits"
 check "and that it has returned to the old master" grep -q "still connected to 127.0.0.1:$R" "$WORK/out"
 signal_child KILL "${OTHER_PIDS[-1]}"
 kill_all_nodes
@@ -84,7 +84,7 @@ kill_node "$B"
 rm -f "$WORK/$B/dump.rdb"
 restart_node "$B"
 check "a restarted replica becomes ready" run --wait-ready "127.0.0.1:$B" "$TARGET"
-check "that wait is reported" grep -q "127.0.0.1:$B .* so far, at most 15 m" "$WORK/waits"
+check "that wait is reported" grep -q "127.0.0.1:$B .*(waited .*, at most 15 m" "$WORK/waits"
 check "it is promoted" run --switchover "127.0.0.1:$A" --yes "$TARGET"
 equal "without a wait for an earlier election" 0 "$(grep -c 'may have been elected' "$WORK/out")"
 

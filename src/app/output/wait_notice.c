@@ -40,7 +40,7 @@ void wait_notices_add(struct wait_notices *n, struct wait w, const char *text)
 		return;
 	n->since_ms = w.since_ms;
 	n->printed_ms = clock_mono_ms();
-	buf_addf(&line, "redoubt: %s (%s so far", text,
+	buf_addf(&line, "redoubt: %s (waited %s", text,
 		 units_age(n->printed_ms - w.since_ms, time));
 	if (w.limit_ms != 0)
 		buf_addf(&line, ", at most %s", units_age(w.limit_ms, time));
