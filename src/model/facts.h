@@ -300,6 +300,7 @@ struct cluster_info_facts {
 	int64_t known_nodes, size, current_epoch, my_epoch;
 	int64_t migrations_running; /* atomic ones; Redis 8.4+ */
 	int64_t meets_sent, meets_received, votes_requested, votes_received; /* unknown until there is one */
+	int64_t switchovers_received; /* as a master, from its replicas; unknown until there is one */
 };
 
 enum cluster_flag {

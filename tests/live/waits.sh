@@ -95,4 +95,15 @@ if ! "$REDIS_SERVER" --version | grep -q alkey; then
 	check "after a wait, which is reported" grep -q 'until the replica can be elected again' "$WORK/waits"
 	check "the old master replicates from it" follows "$A" "$B"
 fi
+
+# Another shard is switched over and back. Its replica's restart does not reset the timers of the voters.
+A=${PORTS[2]}
+B=$(cli "$A" info replication | sed -n 's/^slave0:.*,port=\([0-9]*\),.*/\1/p')
+check "a second shard is switched over" run --switchover "127.0.0.1:$A" --yes "$TARGET"
+check "and back" run --switchover "127.0.0.1:$B" --yes "$TARGET"
+kill_node "$B"
+restart_node "$B"
+wait_for 60 "the replica is linked" follows "$B" "$A"
+check "its restarted replica is promoted again" run --switchover "127.0.0.1:$A" --yes "$TARGET"
+equal "no vote was denied" "" "$(grep -h "can't vote about this master" "$WORK"/*/node.log)"
 finish

@@ -14,8 +14,8 @@
  *
  * No server field has the time of the last election, so the age of the replication link is used.
  * Whether the replica won or lost, its current link was created after the election. There is no
- * wait if the replica's counters show that it has requested no vote since its start, and most
- * voters list it as a replica. */
+ * wait if the counters show that the replica has requested no vote since its start and that nobody
+ * has tried to replace its master, and if most voters list it as a replica. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -182,6 +182,20 @@ static bool majority_knows_role(const struct model *m, const struct node *n, int
 	return is_majority(knowing, voters);
 }
 
+/* Returns the latest time at which the voters may have voted about n's master, or 0. That vote may
+ * have been for another replica, or for n before its restart. */
+static int64_t last_vote_ms(const struct model *m, const struct node *n, int64_t linked_ms)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	if (!master)
+		return 0;
+	if (master->cluster_info.switchovers_received > 0)
+		return linked_ms;
+	/* An elected master may have been replaced before its own restart. */
+	return master->cluster_info.votes_received > 0 ? node_started_ms(master) : 0;
+}
+
 /* Returns when n can be elected again, or 0. A restart resets its own timer, but not the voters'. */
 static int64_t electable_ms(const struct model *m, const struct node *n, int64_t linked_ms,
 			    int64_t timeout_ms)
@@ -195,8 +209,12 @@ static int64_t electable_ms(const struct model *m, const struct node *n, int64_t
 	/* Every voter learns its new role from a ping, within half of the node timeout. */
 	if (!is_first_link && !majority_knows_role(m, n, linked_ms))
 		known_ms = linked_ms + timeout_ms / 2;
-	if (seen_ms != 0 && !majority_has_no_cooldown(m, n))
-		voters_ms = seen_ms + VOTER_WAIT_TIMEOUTS * timeout_ms;
+	int64_t voted_ms = last_vote_ms(m, n, linked_ms);
+
+	if (seen_ms > voted_ms)
+		voted_ms = seen_ms;
+	if (voted_ms != 0 && !majority_has_no_cooldown(m, n))
+		voters_ms = voted_ms + VOTER_WAIT_TIMEOUTS * timeout_ms;
 	return known_ms > voters_ms ? known_ms : voters_ms;
 }
 

@@ -115,6 +115,7 @@ static const struct state_field fields_cluster_info[] = {
 	WIDE(cluster_info_facts, meets_received),
 	WIDE(cluster_info_facts, votes_received),
 	WIDE(cluster_info_facts, votes_requested),
+	WIDE(cluster_info_facts, switchovers_received),
 };
 RECORD_OF(cluster_info, cluster_info_facts, NULL);
 

@@ -32,14 +32,19 @@ static void expect_no_election_request(const struct world *w, struct action *a)
 	assert_int_equal(action_ask(a, w->m, argv, w->now), 0);
 }
 
-static void set_counters(struct world *w, struct cluster_info_facts facts)
+static void set_counters_at(struct world *w, int port, struct cluster_info_facts facts)
 {
-	struct observation o = observe(w, ASK_CLUSTER_INFO, id_at(w, 7004));
+	struct observation o = observe(w, ASK_CLUSTER_INFO, id_at(w, port));
 
 	facts.state_ok = true;
 	facts.size = 3;
 	o.u.cluster_info = &facts;
 	apply(w, &o);
+}
+
+static void set_counters(struct world *w, struct cluster_info_facts facts)
+{
+	set_counters_at(w, 7004, facts);
 }
 
 /* Replica 7004 has won an election since its start. */
@@ -149,6 +154,24 @@ static void replica_that_never_requested_votes_has_no_cooldown(void **state)
 	expect_wait(&w, 8, "12 s, then");
 	set_counters(&w, (struct cluster_info_facts){.votes_received = 1});
 	expect_wait(&w, 8, "12 s, then");
+	world_end(&w);
+}
+
+/* The voters' cooldown is about the master, whichever replica they have voted for. */
+static void master_that_was_replaced_keeps_the_cooldown_of_the_voters(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	set_counters_at(&w, 7001, (struct cluster_info_facts){.switchovers_received = 1});
+	expect_wait(&w, 8, "2.0 s, then");
+	expect_wait(&w, 10, NULL);
+	/* Its own restart has cleared that counter. */
+	set_counters_at(&w, 7001, (struct cluster_info_facts){.votes_received = 2});
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "uptime_in_seconds:60\r\n");
+	expect_wait(&w, 8, NULL);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "uptime_in_seconds:9\r\n");
+	expect_wait(&w, 8, "1.0 s, then");
 	world_end(&w);
 }
 
@@ -349,6 +372,7 @@ int main(void)
 	    cmocka_unit_test(epoch_change_cancels_delayed_failover),
 	    cmocka_unit_test(old_replication_link_causes_no_delay),
 	    cmocka_unit_test(replica_that_never_requested_votes_has_no_cooldown),
+	    cmocka_unit_test(master_that_was_replaced_keeps_the_cooldown_of_the_voters),
 	    cmocka_unit_test(new_replica_waits_until_most_voters_know_its_role),
 	    cmocka_unit_test(valkey_9_needs_a_counted_meet),
 	    cmocka_unit_test(restarted_replica_causes_no_delay),
