@@ -68,10 +68,9 @@ static unsigned app_sink(const struct observation *obs, void *owner)
 		role_store_sync(app->role_store, obs->node_id);
 	app_actions_end_pause(app, model_node(app->model, obs->node_id));
 	/* Numbers alone decide no action, but for those that are asked for one. */
-	if (obs->question == ASK_ROLE || obs->question == ASK_SENTINEL_REPLICAS)
+	if ((topics & ~(unsigned)TOPIC_VALUES) || obs->question == ASK_ROLE ||
+	    obs->question == ASK_SENTINEL_REPLICAS)
 		app_actions_follow_poll(app, obs);
-	else if (topics & ~(unsigned)TOPIC_VALUES)
-		app_actions_follow(app);
 	if (app->ui != NULL)
 		app->screen->look_for_keys(app->ui);
 	return topics;

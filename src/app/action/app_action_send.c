@@ -53,7 +53,7 @@ void app_action_on_reply(uint32_t tag, enum answer answer, enum server_error err
 	take_reply(app, tag, answer, text);
 	if (slot != NULL && slot->action->by_commands && !slot->action->kind->is_aimed)
 		watch_ask_roles_soon(app->watch);
-	app_actions_follow(app);
+	app_actions_follow_group(app, slot != NULL ? slot->action->on.group_id : 0);
 }
 
 static void send_command(struct app *app, const struct action_command *command, uint32_t tag)
@@ -95,7 +95,7 @@ static void clients_listed(uint32_t tag, const struct client_list_reply *census,
 		take_reply(app, tag, ANSWER_REFUSED, why);
 	else if (slot != NULL)
 		action_listed(slot->action, tag % ACTION_REPLIES_MAX, census);
-	app_actions_follow(app);
+	app_actions_follow_group(app, slot != NULL ? slot->action->on.group_id : 0);
 }
 
 void app_action_send_commands(struct app *app, struct app_action *slot)

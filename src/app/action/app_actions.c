@@ -129,57 +129,70 @@ static void retire(struct app *app, struct app_action *slot)
 		app_action_free_slot(slot);
 }
 
-/* Each Sentinel switchover gets 100 and more of these replies a second. If all followed each reply,
- * a drain's work would grow with the square of their number. */
-static bool is_about_another_group(const struct model *m, const struct action *a,
-				   const struct observation *poll)
+static void follow_slot(struct app *app, struct app_action *slot)
 {
-	if (poll == NULL || !switchover_is_sentinel(a))
-		return false;
-	if (poll->question == ASK_SENTINEL_REPLICAS)
-		return poll->arg != NULL && strcmp(poll->arg, a->subject) != 0;
-	const struct node *n = model_node(m, poll->node_id);
-	return n != NULL && n->group_id != 0 && n->group_id != a->on.group_id;
+	supervisor_watch_contact(slot->supervisor);
+	if (app_action_update_dialog(app, slot))
+		app_redraw(app);
+	extend_timeouts(app, slot->action);
+	poll_new_master(app, slot->action);
+	app_keeping_follow(app, slot);
+	preflight_find_rival(app, slot->action);
+	supervisor_prepare(slot->supervisor);
+	if (!slot->action->suspended)
+		app_send_query(app, slot);
+	app_action_send_to_targets(app, slot);
+	app_action_send_commands(app, slot);
+	app_action_list_clients(app, slot);
+	newcomer_link_follow(app, slot);
+	app_action_keep_safeguards(app, slot);
+	app_action_inform_guard(slot);
+	if (app->run != NULL)
+		run_print_progress(app->run, slot);
+	app_action_follow_pause(app, slot->action);
+	if (action_is_over(slot->action) && !slot->open && !slot->action->has_paused)
+		retire(app, slot);
 }
 
-void app_actions_follow(struct app *app)
-{
-	app_actions_follow_poll(app, NULL);
-}
-
-void app_actions_follow_poll(struct app *app, const struct observation *poll)
+/* Skips the Sentinel switchovers of other groups, unless group_id is 0. Each gets 100 and more replies
+ * a second. If all followed each reply, the write pauses of a drain would grow with the square of
+ * their number. */
+void app_actions_follow_group(struct app *app, uint32_t group_id)
 {
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
-		struct app_action *slot = &app->actions[i];
-		if (slot->action == NULL || is_about_another_group(app->model, slot->action, poll))
-			continue;
-		supervisor_watch_contact(slot->supervisor);
-		if (app_action_update_dialog(app, slot))
-			app_redraw(app);
-		extend_timeouts(app, slot->action);
-		poll_new_master(app, slot->action);
-		app_keeping_follow(app, slot);
-		preflight_find_rival(app, slot->action);
-		supervisor_prepare(slot->supervisor);
-		if (!slot->action->suspended)
-			app_send_query(app, slot);
-		app_action_send_to_targets(app, slot);
-		app_action_send_commands(app, slot);
-		app_action_list_clients(app, slot);
-		newcomer_link_follow(app, slot);
-		app_action_keep_safeguards(app, slot);
-		app_action_inform_guard(slot);
-		if (app->run != NULL)
-			run_print_progress(app->run, slot);
-		app_action_follow_pause(app, slot->action);
-		if (action_is_over(slot->action) && !slot->open && !slot->action->has_paused)
-			retire(app, slot);
+		const struct action *a = app->actions[i].action;
+		if (a != NULL && (group_id == 0 || a->on.group_id == group_id || !switchover_is_sentinel(a)))
+			follow_slot(app, &app->actions[i]);
 	}
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
 		app_demotion_follow(app, &app->actions[i]);
 	app_action_find_newcomer(app);
 	follow_roles(app);
 	drain_advance(app);
+}
+
+void app_actions_follow(struct app *app)
+{
+	app_actions_follow_group(app, 0);
+}
+
+/* Returns the only group that obs is about, or 0. */
+static uint32_t group_of(const struct model *m, const struct observation *obs)
+{
+	const struct node *n = model_node(m, obs->node_id);
+	if (n == NULL || !n->is_sentinel)
+		return n != NULL ? n->group_id : 0;
+	const char *name = obs->question == ASK_MESSAGE ? obs->u.message->master_name : obs->arg;
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	for (size_t i = 0; name != NULL && d != NULL && i < d->group_count; i++)
+		if (strcmp(d->groups[i]->name, name) == 0)
+			return d->groups[i]->id;
+	return 0;
+}
+
+void app_actions_follow_poll(struct app *app, const struct observation *poll)
+{
+	app_actions_follow_group(app, group_of(app->model, poll));
 }
 
 void app_action_started(struct app *app, struct action *a)

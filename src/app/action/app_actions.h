@@ -101,7 +101,7 @@ void app_tell_alert(struct app *app, const char *why);
 /* What their sheets say is brought up to date, what is due is sent, what is over and left is told.
  * After whatever may have moved one: an observation, a reply, the tick. */
 void app_actions_follow(struct app *app);
-/* The same after a reply to ROLE or SENTINEL REPLICAS, which other groups' switchovers ignore. */
+/* The same after an observation. Sentinel switchovers ignore those about other groups. */
 void app_actions_follow_poll(struct app *app, const struct observation *poll);
 /* Ends a backup's pause on n once it is a replica, or the only master that is left. n may be NULL. */
 void app_actions_end_pause(struct app *app, const struct node *n);

@@ -10,6 +10,8 @@ const char *app_refusal(const struct app *app, uint32_t deployment_id);
 /* True from the confirmation to the result. Accepts NULL. */
 bool app_action_is_running(const struct action *a);
 void app_action_free_slot(struct app_action *slot);
+/* app_actions_follow after a reply that concerns only that group; 0: any group. */
+void app_actions_follow_group(struct app *app, uint32_t group_id);
 
 /* --- app_action_dialog.c --- */
 /* Follows the model, before and after the confirmation. True if the dialog has changed. */
