@@ -213,10 +213,26 @@ stage_killed() {
 	end "redoubt is killed"
 }
 
+# One switchover waits in its preflight, and the signal comes while another has paused writes.
+stage_signal() {
+	begin
+	start_drain
+	choose_others
+	block "$A"
+	reach "writes paused"
+	signal_child TERM "$DRAIN"
+	await_end
+	check "the switchover that still waited is cancelled" grep -q " m$A  warning: not tried" "$WORK/steps"
+	equal "the others are finished or rolled back" 0 "$(grep -c 'warning: not finished' "$WORK/steps")"
+	check "no guard has to continue" has_no_journal
+	cli "$(old "$A")" client unpause >/dev/null
+	end "a signal"
+}
+
 has_no_journal() {
 	[ -z "$(find "$WORK" -path '*/switchovers/*.json')" ]
 }
 
 start_all
-for stage in ${DRAIN_STAGES:-plain failure resync killed}; do "stage_$stage"; done
+for stage in ${DRAIN_STAGES:-plain failure resync signal killed}; do "stage_$stage"; done
 finish

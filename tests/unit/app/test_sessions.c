@@ -8,6 +8,7 @@
 #include "app/recording/replay.h"
 #include "app/replies/last_replies.h"
 #include "app/replies/reply_feed.h"
+#include "io/recording/recorder.h"
 #include "model/host_names.h"
 #include "model/inventory/node_labels.h"
 #include "tests/unit/helpers/outage_seams.h"
@@ -318,6 +319,50 @@ static void a_recording_replays_and_rotates(void **state)
 	for (size_t i = 0; i < sizeof(replays) / sizeof(replays[0]); i++)
 		rig_run(replays[i]);
 	rig_end("session/recording");
+}
+
+/* Records `count` notes in each of three periods, with key frames between them. */
+static void record_notes(int count)
+{
+	char text[40];
+
+	next(KIND_SENTINEL, "a long recording");
+	watch_for(2000, "--record ~/run.rec");
+	for (int period = 0; period < 3; period++) {
+		rig_pass(period > 0 ? RECORDER_KEY_FRAME_MS + 10000 : 0);
+		for (int i = 0; i < count; i++) {
+			snprintf(text, sizeof(text), "remark %d.%d", period, i);
+			app_note(p->app, rig_node(p, OLD)->id, "mymaster", text);
+		}
+	}
+	rig_pass(2000);
+	quit();
+	rig.targets = "";
+}
+
+static int count_replayed_notes(const char *arguments)
+{
+	int count = 0;
+
+	p = rig_spawn(arguments);
+	assert_int_equal(rig_wait(p), 0);
+	for (const char *at = buf_str(&p->output); (at = strstr(at, "remark ")); at++)
+		count++;
+	return count;
+}
+
+static void a_replay_prints_each_event_once(void **state)
+{
+	(void)state;
+	record_notes(1);
+	assert_int_equal(count_replayed_notes("--replay ~/run.rec --events"), 3);
+	assert_int_equal(count_replayed_notes("--replay ~/run.rec --events --at +65"), 1);
+	assert_int_equal(count_replayed_notes("--replay ~/run.rec --events --at +130"), 2);
+	/* More events than the log holds. */
+	record_notes(EVENT_RING_DEFAULT / 2);
+	assert_int_equal(count_replayed_notes("--replay ~/run.rec --events"),
+			 3 * (EVENT_RING_DEFAULT / 2));
+	rig_end(NULL);
 }
 
 static void events_and_snapshots_go_to_standard_output(void **state)
@@ -648,6 +693,7 @@ int main(void)
 	    RIG_TEST(an_acknowledgement_outlasts_its_session),
 	    RIG_TEST(the_alert_command_runs_for_each_change),
 	    RIG_TEST(a_recording_replays_and_rotates),
+	    RIG_TEST(a_replay_prints_each_event_once),
 	    RIG_TEST(events_and_snapshots_go_to_standard_output),
 	    RIG_TEST(names_follow_the_nodes_file_and_the_resolver),
 	    RIG_TEST(a_refused_password_is_read_again),
