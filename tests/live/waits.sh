@@ -105,5 +105,5 @@ kill_node "$B"
 restart_node "$B"
 wait_for 60 "the replica is linked" follows "$B" "$A"
 check "its restarted replica is promoted again" run --switchover "127.0.0.1:$A" --yes "$TARGET"
-equal "no vote was denied" "" "$(grep -h "can't vote about this master" "$WORK"/*/node.log)"
+equal "no vote was denied" 0 "$(cat "$WORK"/*/node.log | grep -c "can't vote about this master")"
 finish
