@@ -163,6 +163,20 @@ stage_failure() {
 	end "a failure"
 }
 
+# A new master dies before its switchover is verified. It stays down, so this must be the last stage.
+stage_late_failure() {
+	begin
+	start_drain
+	choose_others
+	block "$B"
+	await " m$A  old master's file"
+	kill_node "$(new "$A")"
+	cli "$(old "$B")" client unpause >/dev/null
+	await_end
+	check "the failure is reported" grep -q " m$A  warning: not " "$WORK/steps"
+	equal "no switchover advances meanwhile" 0 "$(grep -c " m$B  replicas have caught up" "$WORK/steps")"
+}
+
 # Disconnects the replica, and writes 4 MB before it can return.
 overrun_backlog() {
 	printf '%s\n' multi 'client kill type replica' \
@@ -234,5 +248,5 @@ has_no_journal() {
 }
 
 start_all
-for stage in ${DRAIN_STAGES:-plain failure resync signal killed}; do "stage_$stage"; done
+for stage in ${DRAIN_STAGES:-plain failure resync signal killed late_failure}; do "stage_$stage"; done
 finish

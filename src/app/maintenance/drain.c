@@ -8,9 +8,9 @@
  * - Under Sentinel, a switchover spends most of its time waiting for the Sentinel's next poll. Once
  *   one has succeeded alone, up to OVERLAP_MAX run together. A master with a client endpoint still
  *   runs alone, because its clients cannot write until the endpoint follows.
- * - While a switchover is rolled back, or a moved master's replica is in a full resync, the drain
- *   holds: no switchover is opened, and none that is open pauses writes. The hold ends with that
- *   switchover, whose verification waits for a resync as long as it advances.
+ * - While a switchover is rolled back, its new master does not respond, or a replica of that is in
+ *   a full resync, the drain holds: no switchover is opened, and none that is open pauses writes.
+ *   The hold ends with that switchover, whose verification waits as long as a resync advances.
  * - After a failure or a stop, no switchover is opened, and the overlapping ones that have not
  *   paused writes are cancelled. Those that have are finished. */
 #include <stdio.h>
@@ -26,6 +26,7 @@
 #include "app/maintenance/drain_private.h"
 #include "analysis/endpoint/describe.h"
 #include "analysis/maintenance/staleness.h"
+#include "model/presence.h"
 #include "model/replication/full_resync.h"
 
 /* Leaves some of the app's slots to the operator. */
@@ -360,12 +361,20 @@ static void update_hold(const struct model *m, struct drain *d)
 	char addr[ENDPOINT_TEXT_BYTES];
 	d->hold[0] = '\0';
 	for (const struct drain_switchover *s = d->moves; s < d->moves + d->count; s++) {
-		const struct node *syncing = s->action ? find_resync(m, s->action) : NULL;
-		if (syncing)
+		if (!s->action)
+			continue;
+		const struct node *syncing = find_resync(m, s->action);
+		const struct node *master = model_node(m, s->action->new_master_id);
+		/* A closed connection is no failure: each promotion causes one. */
+		if (node_connect_fails(master) || node_hangs(master))
+			text_format(d->hold, sizeof(d->hold),
+				    "waiting until the new master %s responds; writes continue",
+				    endpoint_format(&master->addr, addr));
+		else if (syncing)
 			text_format(d->hold, sizeof(d->hold),
 				    "waiting for the full resync of %s; writes continue",
 				    endpoint_format(&syncing->addr, addr));
-		else if (s->action && is_aborted(s->action))
+		else if (is_aborted(s->action))
 			text_format(d->hold, sizeof(d->hold),
 				    "waiting until the switchover of %s is rolled back", s->name);
 	}
