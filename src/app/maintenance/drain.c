@@ -346,9 +346,16 @@ static bool is_aborted(const struct action *a)
 	return switchover_is_sentinel(a) && (a->switchover->steps->why[0] != '\0' || recovers);
 }
 
+/* The action names its new master only after it has watched the clients reconnect. */
+static const struct node *find_promoted(const struct model *m, const struct action *a)
+{
+	bool is_early = a->new_master_id == 0 && switchover_is_sentinel(a);
+	return model_node(m, is_early ? a->switchover->steps->new_id : a->new_master_id);
+}
+
 static const struct node *find_resync(const struct model *m, const struct action *a)
 {
-	if (a->new_master_id == 0)
+	if (!find_promoted(m, a))
 		return NULL;
 	FOR_EACH_MEMBER(n, m, model_group(m, a->on.group_id))
 		if (full_resync_is_running(m, n))
@@ -364,7 +371,7 @@ static void update_hold(const struct model *m, struct drain *d)
 		if (!s->action)
 			continue;
 		const struct node *syncing = find_resync(m, s->action);
-		const struct node *master = model_node(m, s->action->new_master_id);
+		const struct node *master = find_promoted(m, s->action);
 		/* A closed connection is no failure: each promotion causes one. */
 		if (node_connect_fails(master) || node_hangs(master))
 			text_format(d->hold, sizeof(d->hold),
