@@ -1,5 +1,9 @@
 #include "base/wrap.h"
 
+#include <ctype.h>
+#include <string.h>
+
+#include "base/endpoint.h"
 #include "base/text.h"
 
 static bool starts_with_unit(const char *word)
@@ -91,4 +95,25 @@ struct span wrap_next(const char **text, int columns, enum wrap_long_word long_w
 	}
 	*text = row.at + row.len + strspn(row.at + row.len, " ");
 	return row;
+}
+
+size_t wrap_before_remark(const char *text)
+{
+	const char *remark = strstr(text, " (");
+
+	return remark ? (size_t)(remark - text) : strlen(text);
+}
+
+bool wrap_shortens_legibly(const char *text, int columns)
+{
+	char shorter[SENTENCE_BYTES];
+
+	text_shorten(text, columns, "~", shorter, sizeof(shorter));
+	const char *cut = strchr(shorter, '~');
+
+	if (!cut)
+		return true;
+	if (cut == shorter || !strchr(shorter, ' '))
+		return false;
+	return !isdigit((unsigned char)cut[-1]) && !strstr(shorter, " of~");
 }

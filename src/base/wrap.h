@@ -20,5 +20,9 @@ struct span wrap_next(const char **text, int columns, enum wrap_long_word long_w
  * or the whole clauses with their punctuation, that fit into `columns`. 0: there are none. */
 size_t wrap_words(const char *text, int columns);
 size_t wrap_clauses(const char *text, int columns);
+/* Returns the bytes before the first remark in parentheses, or those of the whole text. */
+size_t wrap_before_remark(const char *text);
+/* False if the text would be cut after its first word, or within "3 of 4 keys". */
+bool wrap_shortens_legibly(const char *text, int columns);
 
 #endif

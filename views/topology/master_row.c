@@ -77,6 +77,12 @@ static bool marks_say(const struct master_marks *marks, const struct problem *le
 	return lead->kind == PROBLEM_CKQUORUM_FAILS && marks->has[MARK_NO_FAILOVER];
 }
 
+static bool says_no_failover(const struct problem *lead)
+{
+	return lead->kind == PROBLEM_MASTER_STUCK ||
+	       problem_row(lead->kind)->alert == ALERT_NO_FAILOVER;
+}
+
 /* The master's own fault comes first, then a replica's, then one of no single server. */
 static void fill_words(struct topo_row *row, const struct view_context *c, const struct group *g)
 {
@@ -98,10 +104,11 @@ static void fill_words(struct topo_row *row, const struct view_context *c, const
 		row->state = marks_say(&row->marks, &verdict.lead) ? "" : verdict.text;
 	else if (worst == HEALTH_OK)
 		row->state = row->fact ? row->fact : "";
-	row->state = view_copy_with_names(c, row->texts, row->state);
 	/* That mark must not merely repeat a column or the state. */
-	row->marks.has[MARK_NO_FAILOVER] &=
-	    row->marks.no_failover != NULL && !strstr(row->state, "no automatic failover");
+	if (!row->marks.no_failover ||
+	    (row->state == verdict.text && says_no_failover(&verdict.lead)))
+		row->marks.has[MARK_NO_FAILOVER] = false;
+	row->state = view_copy_with_names(c, row->texts, row->state);
 }
 
 void topology_fill_master(struct topology *t, struct topo_row *row, const struct view_context *c)

@@ -1,10 +1,10 @@
 /* Fits the words of a row, its state and its marks, beside the figures or into a row below. */
-#include <ctype.h>
 #include <string.h>
 
 #include "analysis/health/problem_format.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/wrap.h"
 #include "views/topology/server_table.h"
 
 #define GAP         2
@@ -16,18 +16,6 @@ enum need { NEED_NONE, NEED_SPARE_ROW, NEED_WARNING, NEED_CRITICAL, NEED_URGENT 
 enum style_role topology_state_style(const struct topo_row *row)
 {
 	return row->fact && row->health == HEALTH_OK ? STYLE_TEXT : health_style(row->health);
-}
-
-/* A text that is cut after its first word, or within "3 of 4 keys", can mean anything. */
-static bool fits_legibly(const char *text, int columns)
-{
-	char shorter[SENTENCE_BYTES];
-
-	text_shorten(text, columns, "~", shorter, sizeof(shorter));
-	const char *cut = strchr(shorter, '~');
-
-	return !cut || (cut > shorter && strchr(shorter, ' ') && !isdigit((unsigned char)cut[-1]) &&
-			!strstr(shorter, " of~"));
 }
 
 /* Returns the state for a room that may be too small. A fact then takes the place of "up". */
@@ -62,7 +50,7 @@ static const char *state_within(const struct topo_row *row, int room,
 /* Returns the column for what follows. */
 static int draw_state(const struct topo_row *row, const char *state, int room, const struct pane *p)
 {
-	while (room > 0 && !fits_legibly(state, room))
+	while (room > 0 && !wrap_shortens_legibly(state, room))
 		room--;
 	if (room <= 0 || !state[0])
 		return 0;

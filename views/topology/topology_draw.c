@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "base/wrap.h"
 #include "views/topology/server_table.h"
 #include "analysis/reach/access.h"
 #include "analysis/state/server_state.h"
@@ -118,12 +119,12 @@ static void draw_master(const struct server_table *s, const struct view_context 
 static int draw_heading_state(const struct pane *p, int y, int x, int room, const struct topo_row *row)
 {
 	enum style_role style = row->health == HEALTH_OK ? STYLE_DIM : STYLE_TEXT;
-	const char *aside = strstr(row->state, " (");
+	const char *aside = row->state + wrap_before_remark(row->state);
 	int first = text_width(row->state);
 
 	if (!first || first > room)
 		return x;
-	if (aside && row->more[0] && first + 2 + text_width(row->more) > room)
+	if (row->more[0] && first + 2 + text_width(row->more) > room)
 		first -= text_width(aside);
 	else
 		aside = strchr(row->state, '\0');

@@ -83,7 +83,8 @@ def plan_after_an_outage():
         plan = d.run("--once", "--format", "text").stdout
         assert "a restart would undo them" in plan and "may not start" in plan, plan
         assert "CONFIG REWRITE" not in plan, plan
-        assert "CONFIG REWRITE" in d.run("--once", "--format", "text", *TRY).stdout
+        plan = d.run("--once", "--format", "text", *TRY).stdout
+        assert "press ! and then Enter" in plan and "CONFIG REWRITE" not in plan, plan
         for node in d.nodes[1:]:
             node.call("CONFIG", "REWRITE")
         assert "would undo" not in d.run("--once", "--format", "text").stdout
