@@ -3,8 +3,9 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "views/failovers/failovers_private.h"
+#include "model/failover/failovers.h"
 #include "views/failovers/failovers_text.h"
+#include "views/parts.h"
 
 #define AT_ONCE_MS 50
 #define WORDS_X    11

@@ -3,9 +3,9 @@
 #define VIEWS_FAILOVERS_PRIVATE_H
 
 #include "model/failover/failovers.h"
+#include "views/failovers/failovers_text.h"
 #include "views/parts.h"
 
-#define FAILOVER_OUTCOME_BYTES WITH_ADDRESSES(2, 200)
 /* Words of the summary, each step, the spans, the Sentinels and the replicas with their titles. */
 #define FAILOVER_LINES_MAX                                                                         \
 	(12 + STEP_COUNT + 4 + 3 + 2 + FAILOVER_OBSERVERS_MAX + 2 + FAILOVER_REPLICAS_MAX + 1)
@@ -75,9 +75,6 @@ struct failovers {
 /* The time line of a record: fills lines, line_count and span_ms (failovers_lines.c). */
 void failovers_fill_lines(struct failovers *f, const struct failover_record *r,
 			  const struct view_context *c);
-/* Writes how long there was no writable master, or why that is unknown. */
-void failover_outage_text(const struct failover_record *r, int64_t now_ms, char *out, size_t size);
-enum style_role failover_outcome_style(const struct failover_record *r);
 enum health failover_row_health(const struct failover_row *row);
 void failovers_draw(struct view *v, const struct view_context *c, const struct pane *p,
 		    bool focused);

@@ -103,7 +103,8 @@ TABLE = [
 
 # Actions and `:` commands that change no server, or only open the dialog of a row. cli.sh tests who may use :cli.
 HARMLESS = set("""ckquorum ping look-at-key to-copy roll ack password note answer at speed node slot screen
-    deployment filter sort by columns interval theme write report picture switchover info accept-replicas cli""".split())
+    deployment filter sort by columns interval theme write report picture switchover info
+    accept-replicas cli""".split())
 
 
 def check_completeness(commands):

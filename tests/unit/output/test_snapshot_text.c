@@ -86,7 +86,8 @@ static void only_commands_exceed_the_terminal(void **state)
 	const char *text = snapshot_of("hosts/kubernetes", 80);
 
 	(void)state;
-	READS(text, "start node-0 as a replica of node-1, and start Sentinel", " || ls -d appendonly*; })\n",
+	READS(text, "start node-0 as a replica of node-1, and start Sentinel",
+	      " || ls -d appendonly*; })\n",
 	      "add: --replicaof "
 	      "sessions-redis-node-1.sessions-redis-headless.payments.svc.cluster.local 6379\n");
 	for (; *text; text += strcspn(text, "\n") + 1)
