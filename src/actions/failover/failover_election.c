@@ -15,7 +15,7 @@
  * No server field has the time of the last election, so the age of the replication link is used.
  * Whether the replica won or lost, its current link was created after the election. There is no
  * wait if the counters show that the replica has requested no vote since its start and that nobody
- * has tried to replace its master, and if most voters list it as a replica. */
+ * has tried to replace its master, and if that master and most voters list it as a replica. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -173,6 +173,9 @@ static bool majority_knows_role(const struct model *m, const struct node *n, int
 	/* An earlier list may show n with the slots that it had as a master. */
 	if (master && master->member && master->member->claim_ms > since_ms)
 		since_ms = master->member->claim_ms;
+	/* A master ignores the request of a node that it does not list as its replica. */
+	if (!master || !master->member || !lists_as_replica(m, master, n, since_ms))
+		return false;
 	FOR_EACH_NODE(voter, m, d->id) {
 		if (!node_has_slots(voter))
 			continue;

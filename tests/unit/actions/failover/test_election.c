@@ -175,11 +175,13 @@ static void master_that_was_replaced_keeps_the_cooldown_of_the_voters(void **sta
 	world_end(&w);
 }
 
-#define LIST_OF_7002(line_of_7004)                                                                 \
-	LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460")                                              \
-	LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922")                                   \
-	LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383")                                         \
+#define LIST_OF(flag_1, flag_2, flag_3, line_of_7004)                                              \
+	LINE_MASTER(CID1, 7001, flag_1, "", 1, " 0-5460")                                          \
+	LINE_MASTER(CID2, 7002, flag_2, "", 2, " 5461-10922")                                      \
+	LINE_MASTER(CID3, 7003, flag_3, "", 3, " 10923-16383")                                     \
 	line_of_7004 LINE_SLAVE(CID5, 7005, "", "", CID2, 2) LINE_SLAVE(CID6, 7006, "", "", CID3, 3)
+#define AS_MASTER  LINE_MASTER(CID4, 7004, "", "", 0, "")
+#define AS_REPLICA LINE_SLAVE(CID4, 7004, "", "", CID1, 1)
 
 /* A voter refuses its vote to a node that it lists as a master. */
 static void new_replica_waits_until_most_voters_know_its_role(void **state)
@@ -188,14 +190,29 @@ static void new_replica_waits_until_most_voters_know_its_role(void **state)
 
 	(void)state;
 	expect_wait(&w, 0, "2.5 s, then");
-	cluster_nodes(&w, 7002, LIST_OF_7002(LINE_MASTER(CID4, 7004, "", "", 0, "")));
+	cluster_nodes(&w, 7002, LIST_OF("", "myself,", "", AS_MASTER));
 	expect_wait(&w, 0, "2.5 s, then");
-	cluster_nodes(&w, 7002, LIST_OF_7002(LINE_SLAVE(CID4, 7004, "", "", CID1, 1)));
+	cluster_nodes(&w, 7002, LIST_OF("", "myself,", "", AS_REPLICA));
 	expect_wait(&w, 0, NULL);
 	/* These lists are older than a later link. */
 	w.now += 1500;
 	set_counters(&w, (struct cluster_info_facts){0});
 	expect_wait(&w, 0, "2.5 s, then");
+	world_end(&w);
+}
+
+/* A master does not pause for a node that it still lists as a master. */
+static void new_replica_waits_until_its_master_knows_its_role(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	cluster_nodes(&w, 7001, LIST_OF("myself,", "", "", AS_MASTER));
+	cluster_nodes(&w, 7002, LIST_OF("", "myself,", "", AS_REPLICA));
+	cluster_nodes(&w, 7003, LIST_OF("", "", "myself,", AS_REPLICA));
+	expect_wait(&w, 0, "2.5 s, then");
+	cluster_nodes(&w, 7001, LIST_OF("myself,", "", "", AS_REPLICA));
+	expect_wait(&w, 0, NULL);
 	world_end(&w);
 }
 
@@ -374,6 +391,7 @@ int main(void)
 	    cmocka_unit_test(replica_that_never_requested_votes_has_no_cooldown),
 	    cmocka_unit_test(master_that_was_replaced_keeps_the_cooldown_of_the_voters),
 	    cmocka_unit_test(new_replica_waits_until_most_voters_know_its_role),
+	    cmocka_unit_test(new_replica_waits_until_its_master_knows_its_role),
 	    cmocka_unit_test(valkey_9_needs_a_counted_meet),
 	    cmocka_unit_test(restarted_replica_causes_no_delay),
 	    cmocka_unit_test(link_after_lost_connection_may_follow_an_election),
