@@ -87,7 +87,7 @@ for port in "$S" "$PEER"; do kill_node "$port"; done
 SENTINEL_PASSWORD=$DATA SENTINEL_SECRETS=("requirepass $DATA")
 start_sentinels
 equal "a Sentinel that a data node announces gets its password" "$ALL" "$(look "REDISCLI_AUTH=$DATA" --)"
-equal "without a message, except about the wait for the announcement" "" "$(grep -v '(waited ' "$WORK/err")"
+equal "without a message, except about the wait for the announcement" 0 "$(grep -vc '(waited ' "$WORK/err")"
 equal "so does one in a connection string, beside an exported password" "$ALL" \
 	"$(look "REDISCLI_AUTH=$EXPORTED" -- "127.0.0.1:$S,serviceName=mymaster,password=$DATA")"
 for port in "$S" "$PEER"; do scli "$port" acl setuser default nopass >/dev/null; done

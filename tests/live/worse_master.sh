@@ -58,9 +58,8 @@ wait_for 60 "the link is down for 3 s" is_cut_off || bail "the replica is cut of
 kill_node "$OLD"
 wait_for 60 "no master" fact_holds 'alert("no-master")' || bail "the master is gone"
 cli "$NEW" replicaof no one >/dev/null
-expect_fact "until the new master is written to, the plan recovers every write" \
-	"alert(\"data-loss\"; $NEW) and .plan.steps[0].kind == \"confirm\" and
-	any(.plan.steps[]; .kind == \"stop\" and .servers == [$NEW | address] and (.ready | not))"
+expect_fact "the plan saves the missing writes, and stops no working master for them" \
+	"alert(\"data-loss\"; $NEW) and .plan.steps[0].kind == \"backup\" and all(.plan.steps[]; .kind != \"stop\")"
 start_client "$NEW" "SET order 2"
 expect_fact "then the old master's file is to be copied before it is started" \
 	".failovers[-1].lost_bytes_at_most > 0 and
