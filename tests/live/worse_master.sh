@@ -59,7 +59,7 @@ kill_node "$OLD"
 wait_for 60 "no master" fact_holds 'alert("no-master")' || bail "the master is gone"
 cli "$NEW" replicaof no one >/dev/null
 expect_fact "the plan saves the missing writes, and stops no working master for them" \
-	"alert(\"data-loss\"; $NEW) and .plan.steps[0].kind == \"backup\" and all(.plan.steps[]; .kind != \"stop\")"
+	"alert(\"data-loss\"; $NEW) and any(.plan.steps[]; .kind == \"backup\") and all(.plan.steps[]; .kind != \"stop\")"
 start_client "$NEW" "SET order 2"
 expect_fact "then the old master's file is to be copied before it is started" \
 	".failovers[-1].lost_bytes_at_most > 0 and

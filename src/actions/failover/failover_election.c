@@ -32,6 +32,7 @@
 #define REPLY_VALUE_MAX       INT32_MAX
 #define FIRST_LINK_MS         2000
 #define LINK_AGE_ERROR_MS     1000 /* CLIENT LIST reports whole seconds */
+#define PING_LATE_MS          500  /* a ping that is due waits for the next cron */
 
 static bool is_valkey_from(const struct node *n, int64_t major, int64_t minor)
 {
@@ -211,7 +212,7 @@ static int64_t electable_ms(const struct model *m, const struct node *n, int64_t
 		       election_cooldown_ms(m, n, timeout_ms);
 	/* Every voter learns its new role from a ping, within half of the node timeout. */
 	if (!is_first_link && !majority_knows_role(m, n, linked_ms))
-		known_ms = linked_ms + timeout_ms / 2;
+		known_ms = linked_ms + LINK_AGE_ERROR_MS + timeout_ms / 2 + PING_LATE_MS;
 	int64_t voted_ms = last_vote_ms(m, n, linked_ms);
 
 	if (seen_ms > voted_ms)

@@ -189,15 +189,15 @@ static void new_replica_waits_until_most_voters_know_its_role(void **state)
 	struct world w = cluster_world();
 
 	(void)state;
-	expect_wait(&w, 0, "2.5 s, then");
+	expect_wait(&w, 0, "4.0 s, then");
 	cluster_nodes(&w, 7002, LIST_OF("", "myself,", "", AS_MASTER));
-	expect_wait(&w, 0, "2.5 s, then");
+	expect_wait(&w, 0, "4.0 s, then");
 	cluster_nodes(&w, 7002, LIST_OF("", "myself,", "", AS_REPLICA));
 	expect_wait(&w, 0, NULL);
 	/* These lists are older than a later link. */
 	w.now += 1500;
 	set_counters(&w, (struct cluster_info_facts){0});
-	expect_wait(&w, 0, "2.5 s, then");
+	expect_wait(&w, 0, "4.0 s, then");
 	world_end(&w);
 }
 
@@ -210,7 +210,7 @@ static void new_replica_waits_until_its_master_knows_its_role(void **state)
 	cluster_nodes(&w, 7001, LIST_OF("myself,", "", "", AS_MASTER));
 	cluster_nodes(&w, 7002, LIST_OF("", "myself,", "", AS_REPLICA));
 	cluster_nodes(&w, 7003, LIST_OF("", "", "myself,", AS_REPLICA));
-	expect_wait(&w, 0, "2.5 s, then");
+	expect_wait(&w, 0, "4.0 s, then");
 	cluster_nodes(&w, 7001, LIST_OF("myself,", "", "", AS_REPLICA));
 	expect_wait(&w, 0, NULL);
 	world_end(&w);
