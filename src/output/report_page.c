@@ -275,8 +275,9 @@ static void choose_by_rank(struct choice *c)
 	size_t counts[ROW_COUNT] = {0}, moments = 0;
 	enum rank best[ROW_COUNT] = {0};
 
-	if (c->count > 0)
-		qsort(c->items, c->count, sizeof(*c->items), by_rank);
+	if (c->count == 0)
+		return;
+	qsort(c->items, c->count, sizeof(*c->items), by_rank);
 	for (struct item *i = c->items; i < c->items + c->count; i++) {
 		i->is_in_timeline = i->is_in_timeline && moments++ < PAGE_MOMENTS_MAX;
 		if (!i->fact)

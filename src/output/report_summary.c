@@ -107,10 +107,13 @@ void report_summary(struct report *r, const struct failover_record *only)
 			 "\n%zu incidents, the latest first. Those without outage, failover or "
 			 "data loss come last.\n",
 			 all.total);
-	for (const struct incident *in = all.items; in < all.items + all.count; in++)
+	for (size_t i = 0; i < all.count; i++) {
+		const struct incident *in = &all.items[i];
+
 		if (!only ||
 		    (failover_end_ms(only) >= in->from_ms && failover_begin_ms(only) <= in->to_ms))
 			add_markdown(r, &all, in);
+	}
 	if (all.total > all.count)
 		buf_addf(r->out, "\nOnly the first %zu are described.\n", all.count);
 	incidents_free(&all);
@@ -138,7 +141,9 @@ void report_citations(struct report *r)
 	struct incidents all;
 
 	report_incidents(r, &all);
-	for (const struct incident *in = all.items; in < all.items + all.count; in++) {
+	for (size_t k = 0; k < all.count; k++) {
+		const struct incident *in = &all.items[k];
+
 		add_period(r, in, "\n### Log lines of ", "\n\n");
 		for (size_t i = in->first; i < in->first + in->count; i++)
 			if (all.facts.items[i].evidence[0])

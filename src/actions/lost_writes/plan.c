@@ -483,9 +483,9 @@ void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *
 void plan_include_unproven(struct plan *p, bool includes)
 {
 	p->includes_unproven = includes;
-	for (struct plan_group *g = p->groups; g < p->groups + p->group_count; g++)
-		if (g->is_unproven && g->action != PLAN_GIVEN)
-			g->action = includes ? PLAN_GIVE : PLAN_LEAVE;
+	for (size_t i = 0; i < p->group_count; i++)
+		if (p->groups[i].is_unproven && p->groups[i].action != PLAN_GIVEN)
+			p->groups[i].action = includes ? PLAN_GIVE : PLAN_LEAVE;
 }
 
 void plan_leave(struct plan_group *g, enum plan_reason reason)

@@ -133,9 +133,12 @@ static void add_observed_loss(const struct incident_scope *s, const struct failo
 
 static bool is_in_outage(const struct incident_facts *all, int64_t at_ms)
 {
-	for (const struct incident_fact *f = all->items; f < all->items + all->count; f++)
+	for (size_t i = 0; i < all->count; i++) {
+		const struct incident_fact *f = &all->items[i];
+
 		if (f->kind <= IF_CLUSTER_DOWN && f->from_ms < at_ms && f->to_ms >= at_ms)
 			return true;
+	}
 	return false;
 }
 

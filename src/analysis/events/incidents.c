@@ -145,10 +145,13 @@ static void find_periods(const struct incident_facts *all, int64_t since_ms, str
 	struct incident_fact *facts = mem_alloc((all->count + 1) * sizeof(*facts));
 	size_t count = 0;
 
-	for (const struct incident_fact *f = all->items; f < all->items + all->count; f++)
+	for (size_t i = 0; i < all->count; i++) {
+		const struct incident_fact *f = &all->items[i];
+
 		if (fact_kind_info(f->kind)->weight != WEIGHT_CONTEXT && f->text[0] &&
 		    f->to_ms >= since_ms)
 			facts[count++] = *f;
+	}
 	qsort(facts, count, sizeof(*facts), by_onset);
 	divide(facts, count, out);
 	free(facts);

@@ -232,10 +232,13 @@ static void read_restart(const struct outage_scan *r, const struct event *e, int
 	if (r->d->kind != KIND_CLUSTER || !outage_event_is_of_master(r->m, e) ||
 	    g->first_slot == SLOT_COUNT || cluster_is_forming(r->d, e->mono_ms))
 		return;
-	for (const struct outage *o = r->out->items; o < r->out->items + r->out->count; o++)
+	for (size_t i = 0; i < r->out->count; i++) {
+		const struct outage *o = &r->out->items[i];
+
 		if (o->group_id == e->group_id && o->from_ms < e->mono_ms &&
 		    o->to_ms + RESTART_SEEN_MS >= e->mono_ms && !o->may_be_longer)
 			return;
+	}
 	add(r->out, &(struct outage){.kind = OUTAGE_REFUSED,
 				     .from_ms = e->mono_ms,
 				     .to_ms = to_ms < now_ms ? to_ms : now_ms,

@@ -251,10 +251,12 @@ static bool needs_samples(const struct give_back_work *w)
 {
 	if (w->doubt.kinds == ITEM_ANY)
 		return false;
-	for (const struct batch_entry *e = w->batch.entries; e < w->batch.entries + w->batch.count;
-	     e++)
+	for (size_t i = 0; i < w->batch.count; i++) {
+		const struct batch_entry *e = &w->batch.entries[i];
+
 		if (e->rewrite && (e->group->deletes || e->group->has_expiry))
 			return true;
+	}
 	return false;
 }
 

@@ -306,9 +306,12 @@ static void assign(struct search *s, size_t index)
 
 static bool sentinels_use(const struct server_logs *logs, const char *addr)
 {
-	for (const struct log_entry *e = logs->entries; e < logs->entries + logs->count; e++)
+	for (size_t i = 0; i < logs->count; i++) {
+		const struct log_entry *e = &logs->entries[i];
+
 		if (e->kind == LOG_SENTINEL_EVENT && (e->addr == addr || e->master == addr))
 			return true;
+	}
 	return false;
 }
 

@@ -151,7 +151,9 @@ static void collect_fleet(struct moment *m, const struct view_context *c)
 
 	view_rebuild(v, c);
 	topology_fill_all(t, c);
-	for (const struct topo_row *row = t->rows; row < t->rows + t->count; row++) {
+	for (size_t i = 0; i < t->count; i++) {
+		const struct topo_row *row = &t->rows[i];
+
 		if (row->deployment_id != m->deployment_id)
 			continue;
 		worst = health_worse(worst, row->health);
