@@ -142,8 +142,9 @@ static void wait_for_drain(struct run *r, const struct drain *d)
 }
 
 /* Checks the host like --ok-to-stop. After a complete drain, waits up to SETTLE_MS for temporary
- * obstacles to clear, and for resyncs that advance. */
-static void check_reboot(struct run *r, const struct drain *d)
+ * obstacles to clear, and for resyncs that advance. A node that was lost before the drain began is
+ * no result of it, and is not waited for. */
+static void check_reboot(struct run *r, const struct drain *d, int64_t began_ms)
 {
 	const struct wait w = wait_begin(0);
 	int64_t since_ms = w.since_ms;
@@ -154,7 +155,7 @@ static void check_reboot(struct run *r, const struct drain *d)
 	drain_check_host_now(r->app);
 	while (r->signals == 0 && d->state == DRAIN_DONE && d->done == d->count &&
 	       clock_mono_ms() - since_ms < SETTLE_MS &&
-	       (why = gate_transient_reason(r->app, &d->verdict.stop))) {
+	       (why = gate_transient_reason(r->app, &d->verdict.stop, began_ms))) {
 		since_ms = node_free_since(r->app->model, model_node(r->app->model, why->other_id),
 					   since_ms);
 		wait_notice(r->app, w, "waiting until the host can be rebooted: %s", why->text);
@@ -233,10 +234,12 @@ static int execute_drain(struct run *r)
 		return status;
 	print_blocked(r, d);
 	run_catch_signals(r);
+	int64_t began_ms = clock_mono_ms();
+
 	if (d->movable > 0 && drain_start(r->app))
 		wait_for_drain(r, d);
 	if (!drain_is_moving(r->app))
-		check_reboot(r, d);
+		check_reboot(r, d, began_ms);
 	return print_result(r, d);
 }
 

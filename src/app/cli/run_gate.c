@@ -150,14 +150,21 @@ void gate_read_node_lists(struct app *app, uint32_t node_id)
 		 all_confirm(app->model, &b, model_node(app->model, node_id)));
 }
 
-const struct stop_reason *gate_transient_reason(struct app *app, const struct stop_verdict *v)
+static bool is_lost_since(const struct node *n, int64_t ms)
+{
+	return n && !node_answers(n) && n->link.lost_ms != 0 && n->link.lost_ms <= ms;
+}
+
+const struct stop_reason *gate_transient_reason(struct app *app, const struct stop_verdict *v,
+						int64_t lost_ms)
 {
 	const struct stop_reason *first = NULL;
 
 	for (size_t i = 0; i < v->count && v->reasons[i].answer >= STOP_UNKNOWN; i++) {
 		const struct node *other = model_node(app->model, v->reasons[i].other_id);
 
-		if (!first && stop_reason_is_temporary(&v->reasons[i]))
+		if (!first && stop_reason_is_temporary(&v->reasons[i]) &&
+		    !is_lost_since(other, lost_ms))
 			first = &v->reasons[i];
 		if (other && v->reasons[i].member.wait == WAIT_CLUSTER_NODES)
 			gate_request_node_lists(app, other);

@@ -28,8 +28,10 @@ void gate_request_node_lists(struct app *app, const struct node *n);
  * node or one has not. So each server gets at most one request. */
 void gate_read_node_lists(struct app *app, uint32_t node_id);
 /* Returns the most serious temporary reason why the server must not be stopped yet, or NULL if
- * there is none. Also requests the replies that the verdict v still lacks. */
-const struct stop_reason *gate_transient_reason(struct app *app, const struct stop_verdict *v);
+ * there is none. A node that has not answered since `lost_ms` is not temporary; 0: any node is.
+ * Also requests the replies that the verdict v still lacks. */
+const struct stop_reason *gate_transient_reason(struct app *app, const struct stop_verdict *v,
+						int64_t lost_ms);
 /* Returns how long --ok-to-stop and similar checks keep polling for replies that are still
  * missing. */
 int64_t gate_wait_limit_ms(const struct app *app);

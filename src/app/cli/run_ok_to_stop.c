@@ -76,7 +76,7 @@ int run_ok_to_stop(struct app *app)
 	gate_poll(app);
 	check_nodes(app, to, &nodes, v);
 	while (!app->quitting && within.limit_ms != 0 && !wait_is_over(within) &&
-	       (transient = gate_transient_reason(app, v))) {
+	       (transient = gate_transient_reason(app, v, 0))) {
 		wait_notice(app, within, "waiting: %s", transient->text);
 		watch_want_settings(app->watch, 0);
 		gate_poll_again(app);

@@ -546,7 +546,7 @@ static void request_verdict_data(struct app *app, const struct drain *d)
 	    (d->state != DRAIN_MOVING && clock_mono_ms() - d->changed_ms > SETTINGS_FOR_MS))
 		return;
 	watch_want_settings(app->watch, 0);
-	gate_transient_reason(app, &d->verdict.stop);
+	gate_transient_reason(app, &d->verdict.stop, 0);
 }
 
 void drain_check_host_now(struct app *app)

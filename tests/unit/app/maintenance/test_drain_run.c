@@ -84,6 +84,32 @@ static void a_failed_switchover_ends_the_drain(void **state)
 	rig_end("maintenance/drain_failures");
 }
 
+static void only_a_node_that_was_lost_during_the_drain_is_waited_for(void **state)
+{
+	(void)state;
+	FOR_EACH_RIG_KIND(kind)
+	{
+		next(kind, "a replica hangs before the drain");
+		outage_fail(&rig.o, OTHER, IS_HUNG);
+		struct rig_process *p = rig_spawn(DRAIN);
+
+		assert_int_equal(rig_wait(p), EXIT_PARTLY);
+		assert_null(strstr(buf_str(&p->output), "rebooted: 10.0.0.3:7003 does not answer"));
+		assert_non_null(strstr(buf_str(&p->output), "NO (10.0.0.3:7003 does not answer)"));
+
+		next(kind, "a replica restarts during the drain");
+		p = rig_spawn(DRAIN);
+		RIG_UNTIL(rig.o.master != OLD, 30000);
+		int other = rig.o.master == NEW ? OTHER : NEW;
+
+		outage_stop(&rig.o, other);
+		RIG_UNTIL(strstr(buf_str(&p->output), "until the host can be rebooted"), 30000);
+		outage_start(&rig.o, other, rig.o.master);
+		assert_int_equal(rig_wait(p), 0);
+	}
+	rig_end(NULL);
+}
+
 static void the_plan_may_be_outdated_at_the_confirmation(void **state)
 {
 	(void)state;
@@ -264,6 +290,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    RIG_TEST(a_script_learns_whether_it_can_reboot),
 	    RIG_TEST(a_failed_switchover_ends_the_drain),
+	    RIG_TEST(only_a_node_that_was_lost_during_the_drain_is_waited_for),
 	    RIG_TEST(the_plan_may_be_outdated_at_the_confirmation),
 	    RIG_TEST(a_dashboard_follows_the_host_until_its_masters_are_home),
 	    RIG_TEST(a_drain_waits_for_a_save_and_for_the_endpoint),
