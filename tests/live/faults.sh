@@ -203,6 +203,11 @@ help_is_over() {
 for mode in escapes-sentinel escapes-node escapes-cluster errors; do
 	addr=127.0.0.1:${HOSTILE_PORT[$mode]}
 	screen_redoubt 120x40 --timeout 1 "$addr"
+	# A server without INFO counts as a proxy, and only its own page quotes its errors.
+	if [ "$mode" = errors ]; then
+		wait_screen 'likely a proxy' 60
+		screen_keys j Enter
+	fi
 	# Of a cluster the lines with such bytes are no nodes: that there were some is said.
 	check "$mode: shown on the screen, escaped" wait_screen 'PWNED|\\x1b|entries cannot be read' 60
 	soiled=''
