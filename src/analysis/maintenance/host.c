@@ -311,9 +311,12 @@ static void count_nodes(const struct model *m, const struct host *h, int64_t now
 		v->sentinels += n->is_sentinel;
 		if (n->is_sentinel)
 			continue;
-		bool is_master = node_is_serving_master(m, model_group(m, n->group_id), n);
-		v->masters += is_master;
-		v->replicas += !is_master;
+		if (node_is_serving_master(m, model_group(m, n->group_id), n))
+			v->masters++;
+		else if (n->group_id == 0 && server_last_role(n) == ROLE_UNKNOWN)
+			v->unknown++;
+		else
+			v->replicas++;
 		clients = clients_of(m, n, now_ms);
 		if (clients != FACT_UNKNOWN)
 			v->clients = v->clients == FACT_UNKNOWN ? clients : v->clients + clients;
@@ -336,6 +339,7 @@ void host_count(const struct model *m, const struct host *h, int64_t now_ms,
 	add_count(out->text, size, out->masters, "master");
 	add_count(out->text, size, out->replicas, "replica");
 	add_count(out->text, size, out->sentinels, "Sentinel");
+	add_count(out->text, size, out->unknown, "unknown server");
 	if (out->clients != FACT_UNKNOWN)
 		text_append(out->text, size, ", %lld client%s", (long long)out->clients,
 			    out->clients == 1 ? "" : "s");

@@ -46,7 +46,8 @@ size_t *host_partition(const struct node *const *nodes, size_t count, bool ignor
 /* Counts of what runs on a host. */
 struct host_counts {
 	size_t masters, replicas, sentinels;
-	size_t silent; /* number of nodes that do not respond */
+	size_t unknown; /* number of servers that neither report a role nor belong to a group */
+	size_t silent;  /* number of nodes that do not respond */
 	/* Number of clients of the host's data nodes, or FACT_UNKNOWN. The connections of replicas,
 	 * Sentinels and redoubt are not counted. */
 	int64_t clients;
