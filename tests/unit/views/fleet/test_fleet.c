@@ -314,6 +314,25 @@ static void the_arrow_of_the_order_cuts_no_title(void **state)
 	model_free(w.m);
 }
 
+static void a_deployments_row_starts_with_its_warning(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	link_lost(&w, 26003);
+	w.now += 4000;
+	struct view_context c = context(&w);
+	struct view *v = fleet_new(&c);
+	char *text = draw_view(v, &c, 20, 80, false);
+
+	assert_has(text, "26003");
+	assert_lacks(text, "can write");
+	assert_lacks(text, "accept writes");
+	free(text);
+	view_free(v);
+	model_free(w.m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -323,6 +342,7 @@ cmocka_unit_test(a_sorted_table_keeps_the_master_under_the_cursor),
 cmocka_unit_test(a_master_is_found_from_another_deployment), cmocka_unit_test(test_selection_stays),
 	    cmocka_unit_test(test_sort_and_filter), cmocka_unit_test(test_settings_are_marked),
 	    cmocka_unit_test(test_kinds),
+	    cmocka_unit_test(a_deployments_row_starts_with_its_warning),
 	    cmocka_unit_test(the_arrow_of_the_order_cuts_no_title),
 	};
 
