@@ -108,12 +108,17 @@ static void use_names(const struct drawing *d, const struct event *e, char *text
 	short_names_apply(&(struct short_names){d->context->model, deployment_id}, text, size);
 }
 
-static void format_failover(const struct failover_record *f, char *out)
+/* The brief form omits the old master: cut short, "A replaced B" reads as if A had been replaced. */
+static void format_failover(const struct failover_record *f, bool is_brief, char *out)
 {
 	int64_t outage_ms = failover_unwritable_ms(f);
 	char time[UNITS_BYTES];
 
-	text_format(out, EVENT_DESCRIPTION_BYTES, "%s replaced %s", f->new_master, f->old_master);
+	if (is_brief)
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s promoted", f->new_master);
+	else
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s replaced %s", f->new_master,
+			    f->old_master);
 	if (outage_ms > 0 && !failover_is_switchover(f) && !failover_unwritable_is_limit(f))
 		text_append(out, EVENT_DESCRIPTION_BYTES, " after %s",
 			    units_duration(outage_ms, time));
@@ -126,7 +131,7 @@ static void format_description(const struct drawing *d, size_t row, bool subject
 	char description[EVENT_DESCRIPTION_BYTES];
 
 	if (folded && folded->new_master[0] && folded->old_master[0])
-		format_failover(folded, description);
+		format_failover(folded, subject_only, description);
 	else if (!event_describe_summary(e, description) &&
 		 !(d->is_over && event_describe_past(d->context->model, e, description)) &&
 		 !(subject_only && event_describe_subject(d->context->model, e, description)))

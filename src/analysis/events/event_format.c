@@ -340,8 +340,8 @@ bool event_describe_subject(const struct model *m, const struct event *e,
 	else if (e->kind == EVENT_SET)
 		text_format(out, EVENT_DESCRIPTION_BYTES, "%s", e->detail);
 	else if (e->kind == EVENT_SWITCH_MASTER && e->servers <= 1)
-		text_format(out, EVENT_DESCRIPTION_BYTES, "%s replaced %s", detail_of(m, e, detail),
-			    name);
+		text_format(out, EVENT_DESCRIPTION_BYTES, "now %s (was %s)",
+			    detail_of(m, e, detail), name);
 	else
 		return false;
 	return true;

@@ -172,6 +172,16 @@ static void a_newer_event_folds_the_failover(void **state)
 	assert_int_equal(on_dashboard(&w, "+reset-master"), 1);
 	assert_int_equal(on_dashboard(&w, "21002 replaced 21001"), 1);
 	assert_int_equal(on_dashboard(&w, "+odown") + on_dashboard(&w, "+promoted-slave"), 0);
+
+	struct view_context c = context(&w);
+	struct view *v = view_new(&events_view);
+	char *narrow;
+
+	c.dashboard = true;
+	narrow = draw_view(v, &c, 6, 44, false);
+	assert_has(line_with(narrow, "+switch-master"), "21002 promoted");
+	free(narrow);
+	view_free(v);
 	world_end(&w);
 }
 
