@@ -322,11 +322,10 @@ static bool go_to_start(struct app *app, struct buf *err)
 	} else {
 		at_ms = o->mode == RUN_SCREEN ? player_begin_ms(r->player) : player_end_ms(r->player);
 	}
-	if (o->mode == RUN_EVENTS)
+	if (o->mode == RUN_EVENTS) {
 		r->now_ms = at_ms;
-	/* A key frame comes with all earlier events, unless they are more than the log holds. */
-	if (o->mode == RUN_EVENTS && player_mark_count(r->player) >= EVENT_RING_DEFAULT)
 		at_ms = player_begin_ms(r->player);
+	}
 	struct buf why = BUF_INIT;
 	bool ok = jump(app, at_ms, &why);
 	if (!ok)
@@ -410,6 +409,17 @@ void replay_say_damage(const struct app *app)
 		fprintf(stderr, "redoubt: --replay: %s\n", damage);
 }
 
+/* Events that the recorded session imported have numbers too, but no play gives them. */
+static void on_skipped(struct model *m, uint64_t last_seq, void *owner)
+{
+	struct app *app = owner;
+	app_pump_events(app, false);
+	app->events_stream.next_seq += last_seq - event_log_last_seq(model_events(app->model));
+	app->events_stream.last_insertion = event_log_last_insertion(model_events(m));
+	model_free(app->model);
+	app->model = m;
+}
+
 int replay_print_events(struct app *app)
 {
 	struct replay *r = app->replay;
@@ -418,7 +428,7 @@ int replay_print_events(struct app *app)
 	app->events_text = mem_alloc(sizeof(*app->events_text));
 	/* A recording that was cut does not know what would have joined its last events: their lines
 	 * might have been others. */
-	player_advance(r->player, until_ms, 0, &sink);
+	player_skim(r->player, until_ms, &sink, on_skipped);
 	bool whole = player_damage(r->player)[0] == '\0' || app->options->at != NULL;
 	app_pump_events(app, whole);
 	print_lines(app);

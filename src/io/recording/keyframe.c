@@ -27,3 +27,11 @@ struct event_log *model_events_of_load(struct model *m)
 {
 	return m->events;
 }
+
+void model_enlarge_events_of_load(struct model *m, size_t more)
+{
+	size_t capacity = m->events->capacity + more;
+
+	event_log_free(m->events);
+	m->events = event_log_new(capacity);
+}

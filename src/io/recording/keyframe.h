@@ -34,5 +34,7 @@ bool event_log_save_cut(const struct event_log *log, unsigned *cuts, struct buf 
 bool event_log_restore(struct event_log *log, const char *data, size_t len);
 /* The log of a model that is being put together from key frames. */
 struct event_log *model_events_of_load(struct model *m);
+/* Lets that log, which is still empty, hold `more` events. */
+void model_enlarge_events_of_load(struct model *m, size_t more);
 
 #endif

@@ -124,6 +124,12 @@ static bool is_sound(struct event_changes *c)
 	return true;
 }
 
+static void cut(struct event_log *log)
+{
+	event_log_clear(log);
+	log->cuts++;
+}
+
 static void put(struct event_log *log, const struct event *e)
 {
 	uint64_t oldest = log->last_seq - log->count + 1;
@@ -135,8 +141,8 @@ static void put(struct event_log *log, const struct event *e)
 		event_clear(log, at);
 	} else {
 		/* The log has no gaps: what is before one had left the ring by then. */
-		if (log->count > 0 && e->seq != log->last_seq + 1)
-			event_log_clear(log);
+		if (e->seq != log->last_seq + 1)
+			cut(log);
 		at = event_log_room(log);
 		log->last_seq = e->seq;
 	}
@@ -158,10 +164,10 @@ static void take(struct event_log *log, struct event_changes *c)
 {
 	for (size_t i = 0; i < c->count; i++)
 		put(log, &c->events[i]);
-	if (log->last_seq < c->last_seq)
-		event_log_clear(log);
-	if (log->last_seq < c->last_seq)
+	if (log->last_seq < c->last_seq) {
+		cut(log);
 		log->last_seq = c->last_seq;
+	}
 	if (log->generation < c->generation)
 		log->generation = c->generation;
 	if (c->count > 0)

@@ -23,11 +23,14 @@ struct chunk {
 	struct chunk_head head;
 	int64_t offset; /* of the payload */
 	bool lost;      /* a key frame that cannot be read */
+	bool is_cut;    /* events that do not continue the log: some were removed, inserted or lost */
+	uint64_t last_seq; /* of the stored events up to here */
 };
 
 struct player {
 	int fd;       /* -1 after player_load */
 	char *loaded; /* the file up to the last chunk; NULL before player_load */
+	uint32_t format;
 	struct recording_about about;
 	char damage[200];
 	bool is_cut; /* it lacks its end, and what is there is whole */
@@ -183,7 +186,7 @@ static bool fits(const struct player *p, const struct chunk_head *h)
 	}
 }
 
-static bool take_chunk(struct player *p, const struct chunk *c, struct event_log **log,
+static bool take_chunk(struct player *p, struct chunk *c, struct event_log *log,
 		       uint64_t *next_seq)
 {
 	struct buf raw = BUF_INIT;
@@ -194,12 +197,14 @@ static bool take_chunk(struct player *p, const struct chunk *c, struct event_log
 	if (ok && c->head.type == CHUNK_ABOUT)
 		ok = recording_about_get(&p->about, raw.data, raw.len);
 	if (ok && c->head.type == CHUNK_EVENTS) {
-		if (!*log)
-			*log = event_log_new(EVENT_RING_DEFAULT);
-		ok = event_log_restore(*log, raw.data, raw.len);
+		unsigned cuts = event_log_cuts(log);
+
+		ok = event_log_restore(log, raw.data, raw.len);
+		c->is_cut = event_log_cuts(log) != cuts;
 		if (ok)
-			add_marks(p, *log, next_seq);
+			add_marks(p, log, next_seq);
 	}
+	c->last_seq = event_log_last_seq(log);
 	if (ok && c->head.type == CHUNK_STATE) {
 		*MEM_APPEND(p->states, p->state_count, p->state_cap) = p->count;
 		p->differences = c->head.difference ? p->differences + 1 : 0;
@@ -238,7 +243,7 @@ static const char *read_head(const struct player *p, struct heads *h, int64_t at
 static void read_chunks(struct player *p, int64_t size)
 {
 	struct heads *heads = mem_alloc(sizeof(*heads));
-	struct event_log *log = NULL;
+	struct event_log *log = event_log_new(EVENT_RING_DEFAULT);
 	uint64_t next_seq = 1;
 	int64_t at = RECORDING_HEAD_BYTES;
 	bool closed = false;
@@ -257,7 +262,7 @@ static void read_chunks(struct player *p, int64_t size)
 			end = END_DAMAGED;
 		else if (c.head.bytes > size - c.offset)
 			end = END_CUT;
-		else if (!take_chunk(p, &c, &log, &next_seq))
+		else if (!take_chunk(p, &c, log, &next_seq))
 			end = END_DAMAGED;
 		closed = end == END_CLOSED && c.head.type == CHUNK_END;
 		at = c.offset + c.head.bytes;
@@ -273,7 +278,6 @@ static bool open_file(struct player *p, const char *path, int64_t *size, struct 
 	char head[RECORDING_HEAD_BYTES];
 	struct stat st;
 	size_t got;
-	uint32_t format;
 
 	/* O_NONBLOCK: a FIFO would wait for its other end. */
 	p->fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
@@ -290,7 +294,7 @@ static bool open_file(struct player *p, const char *path, int64_t *size, struct 
 		buf_addstr(err, strerror(errno));
 		return false;
 	}
-	switch (got == 0 ? RECORDING_SHORT : recording_judge_head(head, got, &format)) {
+	switch (got == 0 ? RECORDING_SHORT : recording_judge_head(head, got, &p->format)) {
 	case RECORDING_GOOD:
 		return true;
 	case RECORDING_FOREIGN:
@@ -301,7 +305,7 @@ static bool open_file(struct player *p, const char *path, int64_t *size, struct 
 		break;
 	case RECORDING_LATER:
 		buf_addf(err, "is a recording of format %u, and this redoubt reads up to %d: "
-			      "a later redoubt is needed", (unsigned)format, RECORDING_FORMAT);
+			      "a later redoubt is needed", (unsigned)p->format, RECORDING_FORMAT);
 		break;
 	}
 	return false;
@@ -548,11 +552,13 @@ static bool give_entry(struct player *p, const struct player_sink *sink)
 	return false;
 }
 
-bool player_advance(struct player *p, int64_t at_ms, int64_t budget_us, const struct player_sink *sink)
+/* Gives only entries of the first `chunks` chunks. */
+static bool advance(struct player *p, size_t chunks, int64_t at_ms, int64_t budget_us,
+		    const struct player_sink *sink)
 {
 	int64_t begin_us = budget_us > 0 ? clock_mono_us() : 0;
 
-	while (fetch_entry(p) && p->entry.now_ms <= at_ms) {
+	while (fetch_entry(p) && p->entry.now_ms <= at_ms && p->next <= chunks) {
 		if (!give_entry(p, sink)) {
 			buf_reset(&p->entries);
 			end_at(p, p->next - 1, END_DAMAGED);
@@ -562,6 +568,11 @@ bool player_advance(struct player *p, int64_t at_ms, int64_t budget_us, const st
 			return !fetch_entry(p) || p->entry.now_ms > at_ms;
 	}
 	return true;
+}
+
+bool player_advance(struct player *p, int64_t at_ms, int64_t budget_us, const struct player_sink *sink)
+{
+	return advance(p, p->count, at_ms, budget_us, sink);
 }
 
 /* The events of the first `chunks` chunks. */
@@ -600,8 +611,8 @@ static bool read_state(struct player *p, size_t state, struct buf *out)
 	return ok;
 }
 
-/* With the events of the first `chunks` chunks. */
-static struct model *load_state(struct player *p, size_t state, size_t chunks, struct buf *err)
+/* With the events of the first `chunks` chunks, in a log that holds `more` than the recorded one. */
+static struct model *load_state(struct player *p, size_t state, size_t chunks, size_t more, struct buf *err)
 {
 	struct buf raw = BUF_INIT;
 	struct model *m = NULL;
@@ -610,6 +621,8 @@ static struct model *load_state(struct player *p, size_t state, size_t chunks, s
 		buf_addstr(err, "the key frame is damaged");
 	else
 		m = model_load(raw.data, raw.len, err);
+	if (m && more > 0)
+		model_enlarge_events_of_load(m, more);
 	if (m && !load_events(p, chunks, model_events_of_load(m))) {
 		buf_addstr(err, "its events are damaged");
 		model_free(m);
@@ -640,21 +653,26 @@ static void note_lost_state(struct player *p, size_t k)
 			 clock_format_hms(p->chunks[p->states[k]].head.wall_ms, when));
 }
 
+static void move_to_state(struct player *p, size_t k)
+{
+	p->next = p->states[k] + 1;
+	p->now_ms = p->chunks[p->states[k]].head.first_ms;
+	p->have_entry = false;
+	buf_reset(&p->entries);
+}
+
 struct model *player_seek(struct player *p, int64_t at_ms, struct buf *err)
 {
 	for (size_t k = state_at(p, at_ms) + 1; k-- > 0;) {
 		struct model *m;
 
 		buf_reset(err);
-		m = load_state(p, k, p->states[k], err);
+		m = load_state(p, k, p->states[k], 0, err);
 		if (!m) {
 			note_lost_state(p, k);
 			continue;
 		}
-		p->next = p->states[k] + 1;
-		p->now_ms = p->chunks[p->states[k]].head.first_ms;
-		p->have_entry = false;
-		buf_reset(&p->entries);
+		move_to_state(p, k);
 		return m;
 	}
 	return NULL;
@@ -672,7 +690,7 @@ uint64_t player_bytes_after_last_state(const struct player *p)
 
 struct model *player_last_look(struct player *p, struct buf *err)
 {
-	return load_state(p, p->state_count - 1, p->count, err);
+	return load_state(p, p->state_count - 1, p->count, 0, err);
 }
 
 bool player_can_advance(const struct player *p, int64_t at_ms)
@@ -696,7 +714,7 @@ int64_t player_segment_begin_ms(const struct player *p, size_t segment)
 struct model *player_segment_model(struct player *p, size_t segment)
 {
 	struct buf err = BUF_INIT;
-	struct model *m = segment < p->state_count ? load_state(p, segment, 0, &err) : NULL;
+	struct model *m = segment < p->state_count ? load_state(p, segment, 0, 0, &err) : NULL;
 
 	buf_free(&err);
 	return m;
@@ -726,4 +744,54 @@ bool player_scan_segment(struct player *p, size_t segment, const struct player_s
 			ok = scan_chunk(p, &p->chunks[i], scanner);
 	entry_reader_filter(p->reader, NULL, NULL);
 	return ok;
+}
+
+/* --- skimming -------------------------------------------------------------------------------- */
+
+/* True if playing that segment, which is not the last, would give just its stored events. Older
+ * releases derived other events, a cut changes their order, and damage ends the play. */
+static bool can_skip(struct player *p, size_t segment)
+{
+	for (size_t i = p->states[segment]; i < p->states[segment + 1]; i++) {
+		const struct chunk *c = &p->chunks[i];
+
+		if (p->format != RECORDING_FORMAT || c->is_cut ||
+		    (c->head.type == CHUNK_ENTRIES && !read_payload(p, c)))
+			return false;
+	}
+	return true;
+}
+
+/* Skips from the start of a segment as far as possible. Returns the segment at which it is then. */
+static size_t skip_segments(struct player *p, size_t from, int64_t at_ms, player_skipped *skipped, void *owner)
+{
+	uint64_t last_seq = p->chunks[p->states[from]].last_seq;
+	size_t to = from, last = state_at(p, at_ms);
+	struct buf err = BUF_INIT;
+
+	while (to < last && can_skip(p, to))
+		to++;
+	for (; to > from; to--) {
+		struct chunk *c = &p->chunks[p->states[to]];
+		struct model *m = c->lost ? NULL : load_state(p, to, p->states[to], (size_t)(c->last_seq - last_seq), &err);
+
+		c->lost = !m;
+		if (m) {
+			move_to_state(p, to);
+			skipped(m, last_seq, owner);
+			break;
+		}
+	}
+	buf_free(&err);
+	return to;
+}
+
+void player_skim(struct player *p, int64_t at_ms, const struct player_sink *sink, player_skipped *skipped)
+{
+	for (size_t k = state_at(p, p->now_ms); k < state_at(p, at_ms); k++) {
+		k = skip_segments(p, k, at_ms, skipped, sink->owner);
+		if (k + 1 < p->state_count)
+			advance(p, p->states[k + 1], at_ms, 0, sink);
+	}
+	player_advance(p, at_ms, 0, sink);
 }

@@ -54,6 +54,11 @@ const struct player_mark *player_mark_at(const struct player *p, size_t index);
 /* Gives everything up to at_ms (inclusive) to the sink, in order. At most budget_us of wall clock a
  * call (0: no limit), so that the screen answers; false while more is due. */
 bool player_advance(struct player *p, int64_t at_ms, int64_t budget_us, const struct player_sink *sink);
+/* Takes over the model to go on with. The events in its log after `last_seq` are those that were skipped. */
+typedef void player_skipped(struct model *m, uint64_t last_seq, void *owner);
+/* As player_advance after a player_seek, for a sink that needs only the events: it skips each segment
+ * whose stored events are those that playing would give. */
+void player_skim(struct player *p, int64_t at_ms, const struct player_sink *sink, player_skipped *skipped);
 int64_t player_now_ms(const struct player *p);       /* of the last entry given */
 /* Goes back (or far ahead) to the last key frame at or before at_ms: returns a model of that moment,
  * owned by the caller, from which player_advance goes on. NULL: no key frame before it can be read;

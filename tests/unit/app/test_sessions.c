@@ -8,7 +8,10 @@
 #include "app/recording/replay.h"
 #include "app/replies/last_replies.h"
 #include "app/replies/reply_feed.h"
+#include "base/mem.h"
+#include "io/recording/keyframe.h"
 #include "io/recording/recorder.h"
+#include "io/recording/recording.h"
 #include "model/host_names.h"
 #include "model/inventory/node_labels.h"
 #include "tests/unit/helpers/outage_seams.h"
@@ -365,6 +368,92 @@ static void a_replay_prints_each_event_once(void **state)
 	rig_end(NULL);
 }
 
+/* Returns the output of --events for these bytes. An older format is never skimmed. */
+static char *replay_bytes(struct buf *file, size_t len, int format)
+{
+	char path[300];
+
+	snprintf(path, sizeof(path), "%s/copy.rec", rig.directory);
+	FILE *copy = fopen(path, "wb");
+
+	file->data[RECORDING_HEAD_BYTES - 4] = (char)format;
+	assert_int_equal(fwrite(file->data, 1, len, copy), len);
+	fclose(copy);
+	p = rig_spawn("--replay ~/copy.rec --events");
+	rig_wait(p);
+	return mem_strdup(buf_str(&p->output));
+}
+
+static void read_recording(struct buf *file)
+{
+	char path[300], piece[4096];
+	size_t got;
+
+	snprintf(path, sizeof(path), "%s/run.rec", rig.directory);
+	FILE *source = fopen(path, "rb");
+
+	while ((got = fread(piece, 1, sizeof(piece), source)) > 0)
+		buf_add(file, piece, got);
+	fclose(source);
+}
+
+static void assert_same_as_played(struct buf *file, size_t len)
+{
+	char *skimmed = replay_bytes(file, len, RECORDING_FORMAT);
+	char *played = replay_bytes(file, len, RECORDING_FORMAT - 1);
+
+	assert_string_equal(skimmed, played);
+	free(skimmed);
+	free(played);
+}
+
+static void stored_events_equal_played_ones_in_a_damaged_or_cut_file(void **state)
+{
+	struct buf file = BUF_INIT;
+
+	(void)state;
+	record_notes(2);
+	read_recording(&file);
+	assert_same_as_played(&file, file.len);
+	for (size_t at = file.len / 12; at < file.len; at += file.len / 12) {
+		assert_same_as_played(&file, at);
+		file.data[at] ^= 1;
+		assert_same_as_played(&file, file.len);
+		file.data[at] ^= 1;
+	}
+	buf_free(&file);
+	rig_end(NULL);
+}
+
+/* No reply leads to this event, so only the stored log has it. */
+static void only_the_current_format_is_skimmed(void **state)
+{
+	struct buf file = BUF_INIT;
+
+	(void)state;
+	next(KIND_SENTINEL, "a stored event");
+	watch_for(RECORDER_KEY_FRAME_MS + 10000, "--record ~/run.rec");
+	event_log_add(model_events_of_load(p->app->model),
+		      &(struct event_draft){.kind = EVENT_NOTE,
+					    .deployment = "",
+					    .subject = "",
+					    .addr = "",
+					    .detail = "only stored",
+					    .source = "redoubt"});
+	rig_pass(RECORDER_KEY_FRAME_MS);
+	quit();
+	rig.targets = "";
+	read_recording(&file);
+	for (int format = RECORDING_FORMAT - 1; format <= RECORDING_FORMAT; format++) {
+		char *output = replay_bytes(&file, file.len, format);
+
+		assert_int_equal(strstr(output, "only stored") != NULL, format == RECORDING_FORMAT);
+		free(output);
+	}
+	buf_free(&file);
+	rig_end(NULL);
+}
+
 static void events_and_snapshots_go_to_standard_output(void **state)
 {
 	(void)state;
@@ -694,6 +783,8 @@ int main(void)
 	    RIG_TEST(the_alert_command_runs_for_each_change),
 	    RIG_TEST(a_recording_replays_and_rotates),
 	    RIG_TEST(a_replay_prints_each_event_once),
+	    RIG_TEST(stored_events_equal_played_ones_in_a_damaged_or_cut_file),
+	    RIG_TEST(only_the_current_format_is_skimmed),
 	    RIG_TEST(events_and_snapshots_go_to_standard_output),
 	    RIG_TEST(names_follow_the_nodes_file_and_the_resolver),
 	    RIG_TEST(a_refused_password_is_read_again),
