@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "base/units.h"
 #include "io/recording/keyframe.h"
+#include "io/recording/recorder.h"
 #include "io/recording/recording.h"
 #include "io/recording/recording_entry.h"
 #include "io/redis/bus_secret.h"
@@ -23,7 +24,7 @@ struct chunk {
 	struct chunk_head head;
 	int64_t offset; /* of the payload */
 	bool lost;      /* a key frame that cannot be read */
-	bool is_cut;    /* events that do not continue the log: some were removed, inserted or lost */
+	bool must_play; /* events were imported, inserted, removed or lost here */
 	uint64_t last_seq; /* of the stored events up to here */
 };
 
@@ -43,6 +44,7 @@ struct player {
 	struct player_mark *marks;
 	size_t mark_count, mark_cap;
 	uint64_t last_insertion; /* that the marks have taken into account */
+	int64_t import_over_ms;  /* while it is opened; 0: no history was imported */
 	/* where it plays */
 	size_t next;             /* index of the chunk to be read next */
 	int64_t now_ms;
@@ -159,6 +161,15 @@ static void add_marks(struct player *p, const struct event_log *log, uint64_t *n
 	}
 }
 
+/* True if a mark from that index on is older than the recording. */
+static bool has_imported_mark(const struct player *p, size_t from)
+{
+	for (size_t i = from; p->state_count > 0 && i < p->mark_count; i++)
+		if (p->marks[i].at_ms < player_begin_ms(p))
+			return true;
+	return false;
+}
+
 static int compare_marks(const void *a, const void *b)
 {
 	const struct player_mark *x = a, *y = b;
@@ -198,12 +209,17 @@ static bool take_chunk(struct player *p, struct chunk *c, struct event_log *log,
 		ok = recording_about_get(&p->about, raw.data, raw.len);
 	if (ok && c->head.type == CHUNK_EVENTS) {
 		unsigned cuts = event_log_cuts(log);
+		size_t marks = p->mark_count;
 
 		ok = event_log_restore(log, raw.data, raw.len);
-		c->is_cut = event_log_cuts(log) != cuts;
 		if (ok)
 			add_marks(p, log, next_seq);
+		c->must_play = event_log_cuts(log) != cuts;
+		/* The session's first inferences from the imported history are not those of a play. */
+		if (has_imported_mark(p, marks))
+			p->import_over_ms = c->head.first_ms + RECORDER_KEY_FRAME_MS;
 	}
+	c->must_play |= c->head.first_ms < p->import_over_ms;
 	c->last_seq = event_log_last_seq(log);
 	if (ok && c->head.type == CHUNK_STATE) {
 		*MEM_APPEND(p->states, p->state_count, p->state_cap) = p->count;
@@ -749,13 +765,13 @@ bool player_scan_segment(struct player *p, size_t segment, const struct player_s
 /* --- skimming -------------------------------------------------------------------------------- */
 
 /* True if playing that segment, which is not the last, would give just its stored events. Older
- * releases derived other events, a cut changes their order, and damage ends the play. */
+ * releases derived other events, and damage ends a play. */
 static bool can_skip(struct player *p, size_t segment)
 {
 	for (size_t i = p->states[segment]; i < p->states[segment + 1]; i++) {
 		const struct chunk *c = &p->chunks[i];
 
-		if (p->format != RECORDING_FORMAT || c->is_cut ||
+		if (p->format != RECORDING_FORMAT || c->must_play ||
 		    (c->head.type == CHUNK_ENTRIES && !read_payload(p, c)))
 			return false;
 	}

@@ -425,6 +425,28 @@ static void stored_events_equal_played_ones_in_a_damaged_or_cut_file(void **stat
 	rig_end(NULL);
 }
 
+static void a_replay_leaves_out_the_events_of_an_earlier_session(void **state)
+{
+	struct buf file = BUF_INIT;
+
+	(void)state;
+	next(KIND_SENTINEL, "two sessions");
+	watch_for(2000, "");
+	fail_over();
+	quit();
+	rig_pass(5000);
+	watch_for(3 * RECORDER_KEY_FRAME_MS, "--record ~/run.rec");
+	app_note(p->app, rig_node(p, NEW)->id, "mymaster", "remark 1");
+	rig_pass(RECORDER_KEY_FRAME_MS + 10000);
+	quit();
+	rig.targets = "";
+	read_recording(&file);
+	assert_same_as_played(&file, file.len);
+	assert_int_equal(count_replayed_notes("--replay ~/run.rec --events"), 1);
+	buf_free(&file);
+	rig_end(NULL);
+}
+
 /* No reply leads to this event, so only the stored log has it. */
 static void only_the_current_format_is_skimmed(void **state)
 {
@@ -435,6 +457,7 @@ static void only_the_current_format_is_skimmed(void **state)
 	watch_for(RECORDER_KEY_FRAME_MS + 10000, "--record ~/run.rec");
 	event_log_add(model_events_of_load(p->app->model),
 		      &(struct event_draft){.kind = EVENT_NOTE,
+					    .mono_ms = model_now_ms(p->app->model),
 					    .deployment = "",
 					    .subject = "",
 					    .addr = "",
@@ -451,6 +474,23 @@ static void only_the_current_format_is_skimmed(void **state)
 		free(output);
 	}
 	buf_free(&file);
+	rig_end(NULL);
+}
+
+static void a_snapshot_waits_for_gossip_and_says_so(void **state)
+{
+	(void)state;
+	for (int learns = 0; learns <= 1; learns++) {
+		next(KIND_CLUSTER, "a node does not know a replica");
+		rig.o.servers[VOTER].setup.forgotten = 1U << OTHER;
+		p = rig_spawn("--once");
+		RIG_UNTIL(strstr(buf_str(&p->output), "gossip: 10.0.0.2:7004 does not know"), 3000);
+		if (learns) {
+			rig.o.servers[VOTER].setup.forgotten = 0;
+			RIG_UNTIL(p->has_exited, 1500);
+		}
+		assert_int_equal(rig_wait(p), learns ? 0 : 1);
+	}
 	rig_end(NULL);
 }
 
@@ -784,7 +824,9 @@ int main(void)
 	    RIG_TEST(a_recording_replays_and_rotates),
 	    RIG_TEST(a_replay_prints_each_event_once),
 	    RIG_TEST(stored_events_equal_played_ones_in_a_damaged_or_cut_file),
+	    RIG_TEST(a_replay_leaves_out_the_events_of_an_earlier_session),
 	    RIG_TEST(only_the_current_format_is_skimmed),
+	    RIG_TEST(a_snapshot_waits_for_gossip_and_says_so),
 	    RIG_TEST(events_and_snapshots_go_to_standard_output),
 	    RIG_TEST(names_follow_the_nodes_file_and_the_resolver),
 	    RIG_TEST(a_refused_password_is_read_again),
