@@ -325,11 +325,11 @@ static bool has_suspect(const struct model *m, const struct deployment *d, int64
 	return false;
 }
 
-/* A replica that some nodes do not know is reported once gossip has had its time. */
-static bool awaits_gossip(const struct model *m, const struct deployment *d, int64_t now_ms)
+bool suspicion_awaits_gossip(const struct model *m, const struct deployment *d, int64_t now_ms,
+			     struct cluster_dissent *first)
 {
 	return d->kind == KIND_CLUSTER &&
-	       cluster_find_dissents(m, d, now_ms + SUSPICION_MAX_MS, NULL, 0) != 0;
+	       cluster_find_dissents(m, d, now_ms + SUSPICION_MAX_MS, first, first ? 1 : 0) != 0;
 }
 
 static enum health health_of(const struct model *m, const struct deployment *d, int64_t now_ms)
@@ -351,5 +351,5 @@ bool suspicion_remains(const struct model *m, const struct deployment *d, int64_
 			return true;
 	if (has_suspect(m, d, now_ms))
 		return health_of(m, d, now_ms) != HEALTH_CRITICAL;
-	return awaits_gossip(m, d, now_ms) && health_of(m, d, now_ms) == HEALTH_OK;
+	return suspicion_awaits_gossip(m, d, now_ms, NULL) && health_of(m, d, now_ms) == HEALTH_OK;
 }

@@ -21,6 +21,13 @@ const char *suspicion_indication(const struct model *m, const struct node *n);
 /* True if one INFO of n, ahead of the schedule, can clear an indication. */
 bool suspicion_needs_poll(const struct model *m, const struct node *n, int64_t now_ms);
 /*
+ * True if a cluster node does not know a replica, which is reported only once gossip has had its
+ * time. `first` may be NULL.
+ */
+struct cluster_dissent;
+bool suspicion_awaits_gossip(const struct model *m, const struct deployment *d, int64_t now_ms,
+			     struct cluster_dissent *first);
+/*
  * True if further polls may reveal a problem in a part of d that looks healthy. The report of a
  * critical deployment waits only a moment, for replies that can change its advice.
  */

@@ -2,6 +2,7 @@
 
 #include "app/app.h"
 #include "base/clock.h"
+#include "analysis/cluster/dissent.h"
 #include "analysis/health/suspicion.h"
 
 #define INTERVAL_MS 1000 /* the checks need several polls within SUSPICION_MAX_MS */
@@ -25,7 +26,8 @@ static void poll_suspects(struct app *app, int64_t now_ms)
 
 static void report_wait(struct app *app, struct wait w)
 {
-	char addr[ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], text[CLUSTER_DISSENT_BYTES];
+	struct cluster_dissent dissent;
 
 	if (!wait_notice_is_due(app, w))
 		return;
@@ -38,6 +40,12 @@ static void report_wait(struct app *app, struct wait w)
 			return;
 		}
 	}
+	FOR_EACH_DEPLOYMENT(d, app->model)
+		if (suspicion_awaits_gossip(app->model, d, clock_mono_ms(), &dissent)) {
+			wait_notice(app, w, "waiting for the cluster's gossip: %s",
+				    cluster_dissent_text(&dissent, text, sizeof(text)));
+			return;
+		}
 	wait_notice(app, w, "waiting for more polls, to see whether a fault lasts");
 }
 
