@@ -82,6 +82,12 @@ is_healthy() {
 	"$REDOUBT" --once "${targets[@]}"
 }
 
+all_know_spare() {
+	local port
+	for port in "${nodes[@]}"; do says "$port" ":$spare@.* slave " cluster nodes || return; done
+	says "$spare" "^cluster_known_nodes:$((${#nodes[@]} + 1))$" cluster info
+}
+
 # --- the plain commands --------------------------------------------------------------------------
 
 plain_info() {
@@ -233,6 +239,7 @@ time_deployment() {
 	wait_until 30 "the dashboard" shows ' nodes'
 	sleep 2
 	time_action replicate "$last" "replicate 127.0.0.4:$spare never-promoted"
+	[ "$kind" != cluster ] || wait_until 30 "the gossip about $spare" all_know_spare
 	for state in healthy fault; do
 		[ "$state" = healthy ] || kill -STOP "${NODE_PID[$spare]}"
 		time_modes
