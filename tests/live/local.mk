@@ -7,7 +7,7 @@ LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults same_word 
 	promotion stream_budget takeover lifecycle failovers cluster sentinel surges stream_quiet kept_only_clients give_back_proof \
 	preflight dashboard moved late_strangers many_masters uncounted load writes one_place watchman \
 	switchover_outdated sentinels core_cluster successor roll data starter evidence endpoint proxy reach copies \
-	hangup cli rescue fresh_once grafana_tiles client_errors names slow contact bastion gates tls_probe core_crash replay replies long_hosts service_names host_names
+	hangup cli rescue fresh_once grafana_tiles client_errors names slow contact bastion gates tls_probe core_crash replay replies long_hosts service_names host_names gate_lists
 .PHONY: check-unit check-core check-idle check-rest check-live check-large
 check-unit:
 	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/golden/golden $(ROUTINES_TESTS) $(UNIT_TESTS)"

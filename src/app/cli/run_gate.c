@@ -16,6 +16,9 @@
 /* Limits the total lines of CLUSTER NODES (one per node) that are requested at a time. */
 #define LIST_LINES_MAX 20000
 #define LISTS_MAX      200 /* of any length */
+/* Each Sentinel gets the requests about this many masters at a time. */
+#define MASTERS_MAX    50
+#define MASTERS_GAP_MS 100
 #define WAIT_MIN_MS    5000
 #define WAIT_POLLS     12
 
@@ -172,6 +175,27 @@ const struct stop_reason *gate_transient_reason(struct app *app, const struct st
 	return first;
 }
 
+static void request_sentinel_lists(struct app *app, const struct group *g)
+{
+	for (const struct sentinel_view *v = g->views; v < g->views + g->view_count; v++) {
+		watch_request_reply(app->watch, v->sentinel_id, ASK_SENTINEL_REPLICAS, g->name);
+		watch_request_reply(app->watch, v->sentinel_id, ASK_SENTINEL_SENTINELS, g->name);
+	}
+}
+
+/* Readiness needs the lists of every Sentinel, and a poll reads only those of one. */
+static void read_sentinel_lists(struct app *app, uint32_t deployment_id)
+{
+	const struct deployment *d;
+
+	for (size_t i = 0; (d = model_deployment(app->model, deployment_id)) && i < d->group_count;
+	     i++) {
+		request_sentinel_lists(app, d->groups[i]);
+		if ((i + 1) % MASTERS_MAX == 0)
+			run_loop_for(app, MASTERS_GAP_MS);
+	}
+}
+
 /* Returns a node that another poll may prove ready, or NULL. Sets what it lacks. */
 static const struct node *find_unproved(const struct app *app, enum rejoin_wait *lacks)
 {
@@ -197,6 +221,7 @@ void gate_poll(struct app *app)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 	enum rejoin_wait lacks;
+	uint32_t listed_id = 0;
 
 	if (!app->watch)
 		return;
@@ -212,8 +237,12 @@ void gate_poll(struct app *app)
 		if (n)
 			wait_notice(app, w, "waiting for the replies that show whether %s is ready",
 				    endpoint_format(&n->addr, addr));
-		if (n && lacks == WAIT_CLUSTER_NODES)
+		if (n && lacks == WAIT_CLUSTER_NODES) {
 			gate_read_node_lists(app, n->id);
+		} else if (n && n->deployment_id != listed_id) {
+			listed_id = n->deployment_id;
+			read_sentinel_lists(app, listed_id);
+		}
 		run_loop_for(app, poll_ms - clock_mono_ms());
 		poll_all(app);
 	} while (!app->quitting && !wait_is_over(w) && (n = find_unproved(app, &lacks)));
