@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "base/units.h"
 #include "analysis/maintenance/restart_config.h"
 #include "analysis/health/restart_advice.h"
 #include "model/replication/rdb_version.h"
@@ -227,10 +228,25 @@ static void advise_next(const struct advice *a)
 
 /* --- no next step --------------------------------------------------------------------------------- */
 
+/* Says for how long a returning node has been waited for. */
+static char *since_restart(const struct roll_member *member, char out[static ROLL_SHORT_TEXT_BYTES])
+{
+	const struct node *n = member->node;
+	const char *before = member->mark ? member->mark->run_before : "";
+	char time[UNITS_BYTES];
+
+	out[0] = '\0';
+	if (n && node_answers(n) && n->info.uptime_s >= 0 && before[0] &&
+	    strcmp(before, n->run_id) != 0)
+		text_format(out, ROLL_SHORT_TEXT_BYTES, " (restarted %s ago)",
+			    units_age(n->info.uptime_s * 1000, time));
+	return out;
+}
+
 static void advise_waits(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
-	char addr[ENDPOINT_TEXT_BYTES], text[REJOIN_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], text[REJOIN_TEXT_BYTES], since[ROLL_SHORT_TEXT_BYTES];
 	size_t count = 0;
 
 	for (size_t i = 0; i < p->step_count; i++)
@@ -241,9 +257,10 @@ static void advise_waits(const struct advice *a)
 			if ((member->state == ROLL_DOWN || member->state == ROLL_RETURNING) &&
 			    count++ < NAMED_MAX)
 				add_line(a, is_stuck ? HEALTH_CRITICAL : HEALTH_OK,
-					 is_stuck ? "stuck" : "waits for", "%s %s",
+					 is_stuck ? "stuck" : "waits for", "%s %s%s",
 					 roll_member_name(member, addr),
-					 roll_wait_text(p, member, text));
+					 roll_wait_text(p, member, text),
+					 since_restart(member, since));
 		}
 	if (count > NAMED_MAX)
 		add_line(a, HEALTH_OK, "waits for", "%zu more", count - NAMED_MAX);

@@ -245,6 +245,7 @@ static void step_is_done_only_after_restart_and_sync(void **state)
 	restart(s, 1, "7.0.15");
 	s->servers[1].is_syncing = true;
 	assert_has(poll_plan(s), "returning");
+	assert_has(buf_str(&s->text), "(restarted 4 s ago)");
 	assert_null(s->plan->next.step);
 	s->servers[1].is_syncing = false;
 	poll_plan(s);
