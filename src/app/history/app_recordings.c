@@ -44,6 +44,14 @@ static uint64_t inode_of(const char *path)
 	return stat(path, &st) == 0 ? (uint64_t)st.st_ino : 0;
 }
 
+static bool is_same_file(const char *one, const char *other)
+{
+	struct stat a, b;
+
+	return stat(one, &a) == 0 && stat(other, &b) == 0 && a.st_dev == b.st_dev &&
+	       a.st_ino == b.st_ino;
+}
+
 bool app_record_open(struct app *app)
 {
 	const struct options *o = app->options;
@@ -52,7 +60,10 @@ bool app_record_open(struct app *app)
 
 	config.path = o->record_file;
 	config.max_bytes = o->record_max_bytes;
-	app->recorder = recorder_open(&config, &err);
+	if (o->log_file && is_same_file(o->log_file, o->record_file))
+		buf_addstr(&err, "is also the file of --log");
+	else
+		app->recorder = recorder_open(&config, &err);
 	if (!app->recorder) {
 		app->exit_status = EXIT_OUTPUT;
 		return app_file_error("--record", o->record_file, &err);

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/file_replace.h"
@@ -541,12 +542,37 @@ static int create_file(struct recording_writer *w)
 	return write_begin(w, w->fd);
 }
 
+/* Gives the recording at `path` a second name, dated by its last change. Returns errno. */
+static int keep_earlier_recording(const char *path)
+{
+	struct buf name = BUF_INIT;
+	struct stat st;
+	struct tm utc;
+	char date[32];
+	int error = EEXIST;
+
+	if (stat(path, &st) != 0 || st.st_size == 0)
+		return 0;
+	for (time_t at = st.st_mtime; error == EEXIST && gmtime_r(&at, &utc); at++) {
+		strftime(date, sizeof(date), "%Y%m%dT%H%M%SZ", &utc);
+		buf_reset(&name);
+		buf_addf(&name, "%s.%s", path, date);
+		error = link(path, buf_str(&name)) == 0 ? 0 : errno;
+	}
+	/* Some file systems have no hard links. */
+	if (error != 0 && error != EEXIST && access(buf_str(&name), F_OK) != 0)
+		error = rename(path, buf_str(&name)) == 0 ? 0 : errno;
+	buf_free(&name);
+	return error;
+}
+
 /* Another redoubt may have replaced the file while we waited for the lock. */
 static int write_replacement(int fd, void *arg)
 {
 	struct recording_writer *w = arg;
+	int error = recording_is_written(w->path) ? EBUSY : write_begin(w, fd);
 
-	return recording_is_written(w->path) ? EBUSY : write_begin(w, fd);
+	return error != 0 ? error : keep_earlier_recording(w->path);
 }
 
 struct recording_writer *recording_writer_open(const char *path, int64_t max_bytes,

@@ -13,8 +13,8 @@
 
 struct recording_writer;
 
-/* Makes the file, mode 0600. What is there already is replaced if it is a recording that nobody is
- * writing, and refused if it is anything else. max_bytes 0: no limit. NULL with the reason in err. */
+/* Makes the file, mode 0600. A recording there that nobody writes is kept as PATH.TIME, an empty file is
+ * replaced, and anything else is refused. max_bytes 0: no limit. NULL with the reason in err. */
 struct recording_writer *recording_writer_open(const char *path, int64_t max_bytes,
 					       const struct recording_about *about, struct buf *err);
 /* Takes the bytes in raw, which is empty afterwards. Of h type, new_stream and times are read. Never

@@ -321,6 +321,8 @@ static void a_recording_replays_and_rotates(void **state)
 	rig.keeps_history = true; /* --replay rejects --no-history */
 	for (size_t i = 0; i < sizeof(replays) / sizeof(replays[0]); i++)
 		rig_run(replays[i]);
+	rig.targets = "127.0.0.1:7004";
+	assert_int_equal(rig_run("--once --log ~/both --record ~/./both"), EXIT_OUTPUT);
 	rig_end("session/recording");
 }
 

@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -54,7 +55,9 @@ static void what_is_there_already(void **state)
 	assert_int_not_equal(access(path_of("short"), F_OK), 0);
 	credentials_set(run.credentials, CREDENTIAL_SENTINEL, NULL, NULL);
 	run_close(&run);
-	/* A recording that is closed is replaced, by another file: who replays it keeps the old one. */
+	/* A closed recording is kept under the time of its last change, or the next free one. */
+	assert_int_equal(utimes(path_of("mine"), (struct timeval[2]){ { 60, 0 }, { 60, 0 } }), 0);
+	put_file(path_of("mine.19700101T000100Z"), "taken", 5);
 	assert_int_equal(stat(path_of("mine"), &before), 0);
 	assert_int_equal(chmod(path_of("mine"), 0644), 0);
 	again = open_recorder(&run, path_of("mine"), 0, &err);
@@ -63,12 +66,18 @@ static void what_is_there_already(void **state)
 	assert_int_equal(stat(path_of("mine"), &after), 0);
 	assert_true(before.st_ino != after.st_ino && after.st_size < before.st_size);
 	assert_int_equal(after.st_mode & 07777, 0600);
-	/* What mktemp made is replaced, too. */
+	assert_int_equal(stat(path_of("mine.19700101T000101Z"), &after), 0);
+	assert_true(before.st_ino == after.st_ino && before.st_size == after.st_size);
+	assert_int_equal(stat(path_of("mine.19700101T000100Z"), &after), 0);
+	assert_int_equal(after.st_size, 5);
+	/* An empty file, as from mktemp, is replaced. */
 	put_file(path_of("mktemp"), "", 0);
+	assert_int_equal(utimes(path_of("mktemp"), (struct timeval[2]){ { 60, 0 }, { 60, 0 } }), 0);
 	again = open_recorder(&run, path_of("mktemp"), 0, &err);
 	assert_non_null(again);
 	recorder_close(again, 5000);
 	assert_int_not_equal(access(path_of("mktemp.part"), F_OK), 0);
+	assert_int_not_equal(access(path_of("mktemp.19700101T000100Z"), F_OK), 0);
 	buf_free(&bytes);
 	buf_free(&err);
 	run_end(&run);
