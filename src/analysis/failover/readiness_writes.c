@@ -109,23 +109,39 @@ static void check_versions(struct readiness_ctx *w)
 				 .count = (int64_t)s.count);
 }
 
+/* Names the logins that redoubt has not read, as the end of the evidence. */
+static const char *uncompared_logins(const struct readiness_ctx *w, const struct node *n)
+{
+	const struct node *master = model_node(w->m, w->g->master_id);
+
+	if (node_version_from(n, 1, 0) && !node_version_from(n, 6, 0))
+		return "; passwords not compared";
+	if (!master || !node_settings_of(master)->acl_rules || !node_settings_of(n)->acl_rules)
+		return "; passwords and ACLs not compared";
+	FOR_EACH_MEMBER(other, w->m, w->g)
+		if (other != n && node_answers(other) &&
+		    !node_settings_of(other)->replication_login)
+			return "; masterauth not compared";
+	return "";
+}
+
 static void state_evidence(struct readiness_ctx *w, const struct node *n, const struct successor *s)
 {
 	bool is_known;
 	int64_t wanted = server_config_of(n, CONFIG_MIN_REPLICAS, &is_known);
 	const char *plural = s->replicas_left == 1 ? "" : "s";
-	bool predates_acls = node_version_from(n, 1, 0) && !node_version_from(n, 6, 0);
-	const char *acl = node_settings_of(n)->acl_rules || predates_acls ? "" : " (ACL assumed)";
+	const char *logins = uncompared_logins(w, n);
 
 	if (n->info.good_replicas == FACT_UNKNOWN)
-		readiness_prove(w, "its memory, disk and settings allow writes%s", acl);
+		readiness_prove(w, "its %s allow writes%s",
+				logins[0] ? "settings" : "memory, disk and settings", logins);
 	else if (is_known)
 		readiness_prove(w, "it would have %lld replica%s; min-replicas-to-write is %lld%s",
-				(long long)s->replicas_left, plural, (long long)wanted, acl);
+				(long long)s->replicas_left, plural, (long long)wanted, logins);
 	else
 		readiness_prove(
-		    w, "it would have %lld replica%s, enough for min-replicas-to-write (assumed)",
-		    (long long)s->replicas_left, plural);
+		    w, "it would have %lld replica%s, enough for min-replicas-to-write (assumed)%s",
+		    (long long)s->replicas_left, plural, logins);
 }
 
 /* At the start, the other replicas may be unknown until the master has listed them. */
@@ -146,7 +162,8 @@ void prove_writes(struct readiness_ctx *w)
 		if (!check_access(w, n))
 			continue;
 		if (n->info_at_ms == 0 || awaits_master(w)) {
-			readiness_prove(w, "it has the default settings (assumed)");
+			readiness_prove(w, "it has the default settings (assumed)%s",
+					uncompared_logins(w, n));
 			continue;
 		}
 		check_cluster_state(w, n);

@@ -69,7 +69,25 @@ static void all_conditions_are_met(void **state)
 			 "3 of 3 Sentinels reach each other");
 	assert_condition(&w, 21001, CONDITION_CANDIDATE, READY_YES, "21002 is known and reached");
 	assert_condition(&w, 21001, CONDITION_DATA, READY_YES, "21002 is in sync");
-	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "allow writes (ACL assumed)");
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "allow writes");
+	world_end(&w);
+}
+
+static void logins_that_were_not_read_are_named(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	apply_acl_list(&w, 21002, "user default on nopass ~* +@all");
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES,
+			 "allow writes; passwords and ACLs not compared");
+	apply_acl_list(&w, 21001, "user default on nopass ~* +@all");
+	apply_acl_list(&w, 21003, "user default on nopass ~* +@all");
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES,
+			 "allow writes; masterauth not compared");
+	apply_replication_login(&w, 21001, "", "");
+	apply_replication_login(&w, 21003, "", "");
+	assert_null(strstr(look(&w, 21001).conditions[CONDITION_WRITES].evidence, "not compared"));
 	world_end(&w);
 }
 
@@ -82,7 +100,8 @@ static void no_acl_is_assumed_before_redis_6(void **state)
 	      "redis_version:5.0.14\r\nrun_id:%040d\r\nrole:slave\r\nmaster_host:127.0.0.1\r\n"
 	      "master_port:21001\r\n" INFO_LINKED "slave_repl_offset:5000\r\n",
 	      21002);
-	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "allow writes");
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES,
+			 "allow writes; passwords not compared");
 	assert_null(strstr(look(&w, 21001).conditions[CONDITION_WRITES].evidence, "ACL"));
 	world_end(&w);
 }
@@ -880,6 +899,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(all_conditions_are_met),
+	    cmocka_unit_test(logins_that_were_not_read_are_named),
 	    cmocka_unit_test(no_acl_is_assumed_before_redis_6),
 	    cmocka_unit_test(unread_facts_are_assumed),
 	    cmocka_unit_test(sentinels_must_reach_each_other),
