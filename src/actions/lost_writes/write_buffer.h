@@ -5,7 +5,7 @@
  * and values may appear only in the give-back dialog.
  *
  * A stream lacks two things. Redis before 7.0 replicates relative TTLs, which are made absolute
- * with the time of arrival. And a server does not repeat its SELECT, so the database of the first
+ * with the time that the caller gives. And a server does not repeat its SELECT, so the database of the first
  * writes is unknown until it can be proved. */
 #ifndef LOST_WRITES_WRITE_BUFFER_H
 #define LOST_WRITES_WRITE_BUFFER_H
@@ -26,7 +26,7 @@ struct command_arg {
 
 struct buffered_write {
 	int db;               /* database number, or STREAM_DB_UNKNOWN */
-	int64_t at_ms;        /* time of arrival, by the wall clock */
+	int64_t at_ms;        /* by the wall clock, as given to write_buffer_feed */
 	uint32_t transaction; /* identifies the write's MULTI/EXEC block; 0: not in one */
 	size_t argc;
 	/* The arguments; valid until the next write_buffer_at. */

@@ -24,6 +24,7 @@
 #define STUCK_FAILURES 3
 #define BACKOFF_MS     30000 /* doubles each time the reader is too slow */
 #define BACKOFF_MAX_MS 600000
+#define DATES_MAX      4096
 #define HEAD_START_MS  1500 /* others see the same evidence within one default poll interval */
 
 /* --- offsets reported by servers -------------------------------------------------------------- */
@@ -43,6 +44,20 @@ void old_stream_record_offset(struct old_stream *s, int64_t offset)
 	s->boundaries[s->boundary_count++ % OLD_STREAM_BOUNDARIES] = offset + 1;
 }
 
+/* Dropping a date makes the writes before it seem later, never earlier. */
+static void record_date(struct old_stream *s, const struct info_facts *f)
+{
+	const struct node *n = model_node(s->app->model, s->node_id);
+
+	if (!n || node_version_from(n, 7, 0) ||
+	    (s->date_count > 0 && s->dates[s->date_count - 1].offset >= f->master_repl_offset))
+		return;
+	if (s->date_count == DATES_MAX)
+		memmove(s->dates, s->dates + 1, --s->date_count * sizeof(*s->dates));
+	*MEM_APPEND(s->dates, s->date_count, s->date_room) =
+	    (struct stream_date){f->master_repl_offset, clock_wall_ms()};
+}
+
 /* A demoted master keeps its replication id, offset and keys until it loads the new master's
  * data. */
 static void handle_info(struct old_stream *s, const struct info_facts *f, int only_db)
@@ -56,6 +71,7 @@ static void handle_info(struct old_stream *s, const struct info_facts *f, int on
 	if (f->master_repl_offset >= s->reached)
 		s->is_final = f->role == ROLE_REPLICA;
 	old_stream_record_offset(s, f->master_repl_offset);
+	record_date(s, f);
 	if (s->buffer && only_db != STREAM_DB_UNKNOWN && f->loading != 1)
 		write_buffer_record_only_db(s->buffer, f->master_repl_offset, only_db);
 }
@@ -165,6 +181,24 @@ static void jump_to(struct old_stream *s, int64_t offset)
 		write_buffer_set_first_db(s->buffer, 0);
 }
 
+/* Stores the bytes that end before s->next. Those from the backlog are dated by the first poll that
+ * followed them, so that a relative TTL does not start again. */
+static bool store_bytes(struct old_stream *s, const char *data, size_t len)
+{
+	for (size_t i = 0; i < s->date_count && len > 0; i++) {
+		int64_t part =
+		    min_i64(s->dates[i].offset + 1 - s->next + (int64_t)len, (int64_t)len);
+
+		if (part <= 0)
+			continue;
+		if (!write_buffer_feed(s->buffer, data, (size_t)part, s->dates[i].wall_ms))
+			return false;
+		data += part;
+		len -= (size_t)part;
+	}
+	return write_buffer_feed(s->buffer, data, len, clock_wall_ms());
+}
+
 static bool on_data(const char *data, size_t len, void *owner)
 {
 	struct old_stream *s = owner;
@@ -177,8 +211,8 @@ static bool on_data(const char *data, size_t len, void *owner)
 	s->read_ms = clock_mono_ms();
 	s->lacks_slot = false;
 	s->failures = 0;
-	s->is_full = len > write_store_free_bytes(s->app->write_store) ||
-		     !write_buffer_feed(s->buffer, data, len, clock_wall_ms());
+	s->is_full =
+	    len > write_store_free_bytes(s->app->write_store) || !store_bytes(s, data, len);
 	s->complete = write_buffer_complete_offset(s->buffer);
 	if (s->is_full)
 		text_format(s->why, sizeof(s->why), "%s",
@@ -432,6 +466,9 @@ void old_stream_reset(struct old_stream *s, const char *reason)
 				  .reader = s->reader,
 				  .node_id = s->node_id,
 				  .boundary_count = s->boundary_count,
+				  .dates = s->dates,
+				  .date_count = s->date_count,
+				  .date_room = s->date_room,
 				  .reached = s->reached,
 				  .backoff_ms = s->backoff_ms,
 				  .resume_ms = s->resume_ms,
@@ -445,7 +482,9 @@ void old_stream_reset(struct old_stream *s, const char *reason)
 
 void old_stream_free(struct old_stream *s)
 {
-	if (s)
-		old_stream_close(s, "the writes are no longer kept");
+	if (!s)
+		return;
+	old_stream_close(s, "the writes are no longer kept");
+	free(s->dates);
 	free(s);
 }

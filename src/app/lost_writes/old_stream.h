@@ -25,6 +25,11 @@ struct stream_gap {
 	int64_t end, bytes;
 };
 
+/* A poll found the master's stream at `offset`, so the bytes up to it were written by wall_ms. */
+struct stream_date {
+	int64_t offset, wall_ms;
+};
+
 struct old_stream {
 	struct app *app;
 	const struct tail_reader *reader; /* the name under which the stream is read */
@@ -33,6 +38,9 @@ struct old_stream {
 	/* Ring buffer of replication offsets at which a command begins. */
 	int64_t boundaries[OLD_STREAM_BOUNDARIES];
 	size_t boundary_count;
+	/* Only before Redis 7.0, whose stream has relative TTLs. Owned; ascending. */
+	struct stream_date *dates;
+	size_t date_count, date_room;
 	int64_t spacing;    /* the least distance between two of them; 0: any */
 	int64_t info_at_ms; /* time of the last INFO that was read from the model */
 	int64_t reached;    /* the master's last known offset */

@@ -5,6 +5,8 @@
 #include "analysis/plan/plan.h"
 #include "analysis/replication/data_loss.h"
 #include "app/lost_writes/peer_poller.h"
+#include "base/clock.h"
+#include "base/number.h"
 #include "model/lost_writes/lost_writes.h"
 
 static int stream_count, most_streams;
@@ -412,6 +414,37 @@ static void another_redoubt_may_keep_the_writes(void **state)
 	scenarios_end(NULL);
 }
 
+static void a_relative_ttl_counts_from_the_poll_after_its_write(void **state)
+{
+	struct buffered_write w;
+	int64_t expiry_ms;
+
+	(void)state;
+	default_scenario(KIND_SENTINEL, "Redis 6.2");
+	streams.info[OLD] = streams.info[NEW] = "redis_version:6.2.14\r\n";
+	struct rig_process *p = dashboard("");
+
+	client_write(OLD, "SET replicated 1");
+	rig_pass(1000);
+	promote_beside_old_master();
+	int64_t first_ms = clock_wall_ms();
+
+	for (int i = 0; i < 2; i++) {
+		client_write(OLD, "EXPIRE replicated 100");
+		rig_pass(20000);
+	}
+	keep_writes(p);
+	finish(p);
+	for (size_t i = 0; i < 2; i++) {
+		int64_t exact_ms = first_ms + 100000 + 20000 * (int64_t)i;
+
+		assert_true(write_buffer_at(newest_set(p)->buffer, i, &w));
+		assert_true(number_parse(w.argv[2].data, w.argv[2].len, 0, INT64_MAX, &expiry_ms));
+		assert_in_range(expiry_ms, exact_ms, exact_ms + 1500);
+	}
+	scenarios_end(NULL);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -424,6 +457,7 @@ int main(void)
 	    SCENARIOS(streams_end_if_the_old_master_is_declared_gone),
 	    SCENARIOS(a_late_start_reports_a_possible_loss),
 	    SCENARIOS(another_redoubt_may_keep_the_writes),
+	    SCENARIOS(a_relative_ttl_counts_from_the_poll_after_its_write),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
