@@ -100,6 +100,24 @@ equal "only what existed is changed" ",100 0 b" "$(values login stock) $(cli "$n
 equal "--anyway applies the rest" 0 "$(give_back --yes --anyway)"
 equal "and nothing twice" "1,100 1" "$(values login stock) $(cli "$new" hexists cart new)"
 
+# A write pause holds the deletion until redoubt has made its check and begun its transaction.
+is_held() {
+	cli "$new" client list | grep -q "flags=[a-z]*b.* cmd=$1 "
+}
+if server_has 602; then
+	lose "set logout 1" "incr stock"
+	cli "$new" client pause 20000 write >/dev/null
+	cli "$new" del logout >/dev/null &
+	deletion=$!
+	wait_for 10 "the deletion waits" is_held del
+	give_back --yes >"$WORK/raced" &
+	giving=$!
+	wait_for 10 "the transaction waits" is_held set
+	cli "$new" client unpause >/dev/null
+	wait "$deletion" "$giving"
+	equal "a deletion just before the transaction is reported" "logout deletion, 8" "$(cat "$WORK/raced")"
+fi
+
 # --- the new master's stream has a gap ----------------------------------------------------------------
 
 lose "set account renewed"

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "actions/lost_writes/additions.h"
 #include "actions/lost_writes/effects.h"
 
 /* A command without keys is stored in the key table under its name. This offset is added to its
@@ -488,6 +489,20 @@ void plan_include_unproven(struct plan *p, bool includes)
 			p->groups[i].action = includes ? PLAN_GIVE : PLAN_LEAVE;
 }
 
+unsigned plan_may_create(const struct plan *p, const struct plan_group *g, int64_t now_ms)
+{
+	unsigned kinds = g->lacks_key ? ITEM_KEY : 0;
+	bool remains = false;
+	struct buffered_write w;
+
+	for (size_t i = 0; i < g->key_count; i++)
+		remains |= p->keys[p->members[g->first_key + i]].gone_ms >= now_ms;
+	for (size_t i = 0; i < g->write_count; i++)
+		if (write_buffer_at(p->buffer, p->writes[g->first_write + i], &w))
+			kinds |= additions_of(p->rules, &w).kinds;
+	return remains ? kinds : 0;
+}
+
 void plan_leave(struct plan_group *g, enum plan_reason reason)
 {
 	g->action = PLAN_LEAVE;
@@ -503,6 +518,8 @@ static enum plan_reason reason_of(const struct plan *p, const struct plan_key *k
 {
 	if (key->is_command)
 		return REASON_KEYLESS;
+	if (g->action == PLAN_GIVEN)
+		return REASON_DELETION;
 	if (g->reason == REASON_GAP || g->reason == REASON_DAMAGED)
 		return g->reason;
 	if (key->reason != REASON_NONE)
@@ -519,7 +536,8 @@ static struct plan_row row_of(const struct plan *p, uint32_t index)
 	const struct plan_key *key = &p->keys[index];
 	const struct plan_group *g = &p->groups[key->group];
 	enum plan_action action = g->action == PLAN_GIVE && key->is_same ? PLAN_SAME : g->action;
-	bool has_reason = action == PLAN_LEAVE || (action == PLAN_GIVE && g->is_unproven);
+	bool has_reason = action == PLAN_LEAVE || (action == PLAN_GIVE && g->is_unproven) ||
+			  (action == PLAN_GIVEN && g->may_be_revived);
 
 	return (struct plan_row){.key = plan_key_ref(p, index),
 				 .is_command = key->is_command,
@@ -534,16 +552,23 @@ struct plan_row plan_row_at(const struct plan *p, size_t row)
 	return row_of(p, p->rows[row]);
 }
 
-static void add_rows(struct plan *p, bool left)
+bool plan_row_needs_attention(const struct plan_row *row)
+{
+	return row->action == PLAN_LEAVE ||
+	       (row->action == PLAN_GIVEN && row->reason != REASON_NONE);
+}
+
+static void add_rows(struct plan *p, bool need_attention)
 {
 	for (uint32_t i = 0; i < p->table.count; i++) {
 		struct plan_row row = row_of(p, i);
 
-		if (!p->keys[i].is_listed || (row.action == PLAN_LEAVE) != left)
+		if (!p->keys[i].is_listed || plan_row_needs_attention(&row) != need_attention)
 			continue;
 		p->rows[p->row_count++] = i;
 		p->totals.keys[row.action]++;
-		p->totals.left_keys[row.reason] += left;
+		p->totals.left_keys[row.reason] += row.action == PLAN_LEAVE;
+		p->totals.revived_keys += need_attention && row.action == PLAN_GIVEN;
 		p->totals.unproven_keys +=
 		    p->groups[p->keys[i].group].is_unproven && row.reason != REASON_NONE;
 	}

@@ -89,7 +89,9 @@ struct plan_group {
 	uint8_t action, reason;
 	bool has_expiry, has_fields, grows_string, deletes;
 	bool is_unproven;
-	bool is_compound; /* the group needs several commands, so it could fail half-way */
+	bool lacks_key;      /* the new master lacked one of its keys at the last check */
+	bool may_be_revived; /* a deletion may have come between that check and its transaction */
+	bool is_compound;    /* the group needs several commands, so it could fail half-way */
 };
 
 struct plan_options {
@@ -106,6 +108,7 @@ struct plan_totals {
 	size_t writes[PLAN_ACTIONS], keys[PLAN_ACTIONS];
 	size_t left_keys[PLAN_REASONS];
 	size_t unproven_keys; /* whether they are included or not */
+	size_t revived_keys;  /* given back, but a client may have deleted them just before */
 };
 
 #define PLAN_COMMANDS_MAX 8
@@ -131,7 +134,7 @@ struct plan {
 	size_t command_count;
 	/* Numbers of writes and keys for each action. plan_summarize sets them, and `rows`. */
 	struct plan_totals totals;
-	/* Indexes in `keys` of the keys to show; those with PLAN_LEAVE come first. */
+	/* Indexes in `keys` of the keys to show; those that need attention come first. */
 	uint32_t *rows;
 	size_t row_count;
 };
@@ -149,6 +152,8 @@ struct key_ref plan_member(const struct plan *p, const struct plan_group *g, siz
  * new master's clock. */
 void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *changes,
 		bool is_current, int64_t now_ms);
+/* Returns the bits of enum item_kind that the group's writes may create on the new master. */
+unsigned plan_may_create(const struct plan *p, const struct plan_group *g, int64_t now_ms);
 void plan_leave(struct plan_group *g, enum plan_reason reason);
 /* Sets whether the unproven groups are given back. */
 void plan_include_unproven(struct plan *p, bool includes);
@@ -162,6 +167,8 @@ struct plan_row {
 	size_t writes, last_write;
 };
 struct plan_row plan_row_at(const struct plan *p, size_t row);
+/* True if the key was skipped, or may have been revived. */
+bool plan_row_needs_attention(const struct plan_row *row);
 
 /* Returns the action's name in output for scripts, such as "give-back". */
 const char *plan_action_name(enum plan_action action);

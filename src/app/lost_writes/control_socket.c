@@ -138,7 +138,7 @@ static int status_of(const struct give_back *g)
 	if (g->stage == GIVE_BLOCKED || (g->stage == GIVE_PLANNED && g->planned == 0))
 		return EXIT_REFUSED;
 	if (g->stage == GIVE_DONE || g->stage == GIVE_PLANNED)
-		return give_back_remaining(g) > 0 ? EXIT_PARTLY : 0;
+		return give_back_remaining(g) + give_back_revived(g) > 0 ? EXIT_PARTLY : 0;
 	return g->given > 0 ? EXIT_PARTLY : EXIT_UNCHANGED;
 }
 
@@ -166,13 +166,13 @@ static void send_result(struct control_client *c, const struct give_back *g)
 }
 
 /* True if this key is printed. A dry run prints every key. Other runs print the keys that were
- * neither applied nor saved as safe to load. */
+ * neither applied nor saved as safe to load, and those that may have been revived. */
 static bool is_listed(const struct control_client *c, const struct give_back *g, size_t row)
 {
-	enum plan_action action = plan_row_at(g->plan, row).action;
+	struct plan_row r = plan_row_at(g->plan, row);
 
-	return c->request == REQUEST_PLAN || action == PLAN_LEAVE ||
-	       (action == PLAN_GIVE && g->stage != GIVE_DONE && c->request == REQUEST_GIVE);
+	return c->request == REQUEST_PLAN || plan_row_needs_attention(&r) ||
+	       (r.action == PLAN_GIVE && g->stage != GIVE_DONE && c->request == REQUEST_GIVE);
 }
 
 static void list_keys(struct control_client *c, const struct give_back *g)

@@ -46,6 +46,11 @@ size_t give_back_remaining(const struct give_back *g)
 	return g->plan ? g->plan->totals.writes[PLAN_LEAVE] : 0;
 }
 
+size_t give_back_revived(const struct give_back *g)
+{
+	return g->plan ? g->plan->totals.revived_keys : 0;
+}
+
 /* --- the outcome ------------------------------------------------------------------------------ */
 
 const char *give_mode_name(enum give_mode mode)
@@ -93,6 +98,10 @@ void give_end(struct give_back *g, enum give_stage stage, const char *fmt, ...)
 	g->work->waits_since_ms = 0;
 	if (ran && g->plan)
 		plan_summarize(g->plan);
+	if (ran && give_back_revived(g) > 0)
+		buf_addf(&g->outcome,
+			 "; CHECK %zu key%s that a client may have deleted just before",
+			 give_back_revived(g), give_back_revived(g) == 1 ? "" : "s");
 	if (stage == GIVE_FAILED) /* a transaction may be open */
 		give_disconnect(g);
 	if (ran)

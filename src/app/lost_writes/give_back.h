@@ -94,6 +94,8 @@ void give_back_free(struct app *app);
 
 /* Returns the number of writes that the operator has to handle manually. */
 size_t give_back_remaining(const struct give_back *g);
+/* Returns the number of keys that were given back, but that a client may have deleted just before. */
+size_t give_back_revived(const struct give_back *g);
 
 /* Fills the give-back dialog with the current state (give_back_dialog.c). */
 void give_back_fill_dialog(const struct app *app, struct sheet *s);

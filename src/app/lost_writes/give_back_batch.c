@@ -6,6 +6,11 @@
  *    that a deletion has made unproven.
  * 3. If MULTI was accepted, send the marker key, the groups' commands and EXEC.
  *
+ * A deletion that finds nothing does not trigger WATCH, and no command can make a transaction depend
+ * on one. If the first such deletion comes between steps 1 and 3, the next check finds it, and the
+ * keys that the transaction may have created are reported. They are not deleted: the counters name
+ * no key, and clients may already use them. The last transaction is followed by an empty batch.
+ *
  * If a key changes after WATCH, EXEC does nothing, and a smaller batch is tried. After a disconnect
  * no write is applied twice: the retry finds the marker in the replication stream, or WATCH aborts
  * one of the two transactions. When saving to a file, only the checks run. */
@@ -152,6 +157,11 @@ void give_batch_next(struct give_back *g)
 
 	give_batch_clear(&w->batch);
 	app_redraw(g->app);
+	if (g->stopping && w->sent_count > 0) {
+		w->batch.end = w->next_group;
+		send_checks(g);
+		return;
+	}
 	if (g->stopping) {
 		give_end(g, GIVE_STOPPED, "Stopped after %zu write%s", g->given,
 			 g->given == 1 ? "" : "s");
@@ -163,7 +173,7 @@ void give_batch_next(struct give_back *g)
 	w->target.latest_ms =
 	    g->mode == GIVE_TO_FILE ? INT64_MAX : w->target.now_ms + GIVE_HORIZON_MS;
 	choose_batch(g);
-	if (w->batch.count > 0 || w->batch.end < g->plan->group_count)
+	if (w->batch.count > 0 || w->batch.end < g->plan->group_count || w->sent_count > 0)
 		send_checks(g);
 	else if (g->mode == GIVE_TO_FILE)
 		give_save_begin(g);
@@ -320,11 +330,35 @@ static void end_empty_transaction(struct give_back *g)
 		send_name(g, GIVE_REQ_OTHER, "EXEC");
 }
 
+/* An operator who includes unproven keys has accepted that they may be revived. */
+static void note_sent(struct give_back *g, const struct batch_entry *e)
+{
+	struct give_back_work *w = g->work;
+
+	if (g->mode != GIVE_TO_MASTER || g->includes_unproven)
+		return;
+	e->group->lacks_key = e->existing < e->group->key_count;
+	e->group->may_be_revived = false;
+	*MEM_APPEND(w->sent, w->sent_count, w->sent_room) = e->group;
+}
+
+static void check_last_transaction(struct give_back *g)
+{
+	struct give_back_work *w = g->work;
+	unsigned new_kinds = w->doubt.kinds & ~g->plan->missed_kinds;
+
+	for (size_t i = 0; new_kinds != 0 && i < w->sent_count; i++)
+		w->sent[i]->may_be_revived =
+		    (plan_may_create(g->plan, w->sent[i], give_server_now_ms(g)) & new_kinds) != 0;
+	w->sent_count = 0;
+}
+
 void give_batch_commit(struct give_back *g)
 {
 	struct give_batch *b = &g->work->batch;
 	bool any = false;
 
+	check_last_transaction(g);
 	if (b->error[0]) {
 		fail(g, b->error);
 		return;
@@ -340,9 +374,11 @@ void give_batch_commit(struct give_back *g)
 
 		if (recheck_group(g, e->group) && !rewrite_start(e->rewrite))
 			plan_leave(e->group, REASON_EXPIRY);
-		any |= e->group->action == PLAN_GIVE;
-		if (e->group->action == PLAN_GIVE)
+		if (e->group->action == PLAN_GIVE) {
+			any = true;
+			note_sent(g, e);
 			continue;
+		}
 		rewrite_free(e->rewrite);
 		e->rewrite = NULL;
 	}

@@ -81,7 +81,7 @@ static void add_key(const struct give_back *g, size_t index, struct sheet *out)
 							 [PLAN_SAME] = "already gone"};
 	struct plan_row row = plan_row_at(g->plan, index);
 	char key[ARG_BYTES * 3], db[16] = "", last[COMMAND_BYTES] = "";
-	bool is_left = row.action == PLAN_LEAVE;
+	enum health health = plan_row_needs_attention(&row) ? HEALTH_WARNING : HEALTH_OK;
 	struct buffered_write w;
 
 	text_clean(key, sizeof(key), row.key.name.data, row.key.name.len);
@@ -89,9 +89,9 @@ static void add_key(const struct give_back *g, size_t index, struct sheet *out)
 		text_format(db, sizeof(db), " (db %d)", row.key.db);
 	if (write_buffer_at(g->plan->buffer, row.last_write, &w))
 		format_write(&w, last, sizeof(last));
-	sheet_line_add(out, is_left ? HEALTH_WARNING : HEALTH_OK, labels[row.action],
-		       "%s%s: %s%s%s%s", key, db, plan_reason_name(row.reason),
-		       row.reason != REASON_NONE ? "; " : "", row.writes > 1 ? "last " : "", last);
+	sheet_line_add(out, health, labels[row.action], "%s%s: %s%s%s%s", key, db,
+		       plan_reason_name(row.reason), row.reason != REASON_NONE ? "; " : "",
+		       row.writes > 1 ? "last " : "", last);
 }
 
 static size_t page_count(const struct give_back *g)

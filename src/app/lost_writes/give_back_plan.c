@@ -1,5 +1,6 @@
 /* Makes the give-back plan: reads the new master's capabilities, builds the key groups in a thread,
  * and checks them for conflicts. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "app/app.h"
@@ -188,4 +189,5 @@ void give_plan_free(struct give_back *g)
 {
 	ev_timer_stop(g->app->loop, &g->work->check_more);
 	plan_free(g->work->draft);
+	free(g->work->sent);
 }

@@ -39,6 +39,7 @@ struct batch_entry {
 	struct plan_group *group;
 	struct rewrite *rewrite;
 	size_t commands; /* number of commands queued for this key group */
+	size_t existing; /* number of its keys that the new master has */
 	bool has_failed; /* a command of this key group returned an error */
 	/* State of the queries for the expiry of hash fields on the new master
 	 * (give_back_probe.c). */
@@ -110,6 +111,9 @@ struct give_back_work {
 	/* Numbers of aborted transactions in a row, and of lost connections in a row. */
 	int aborts, disconnects;
 	struct give_batch batch;
+	/* The groups of the last transaction, until the next check for deletions. */
+	struct plan_group **sent;
+	size_t sent_count, sent_room;
 	struct background_job *job;
 	int save_error;
 };

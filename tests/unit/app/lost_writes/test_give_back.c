@@ -369,6 +369,18 @@ static void a_deletion_that_found_nothing_makes_new_keys_unproven(void **state)
 	await_plan(p);
 	confirm_give_back(p, GIVE_TO_MASTER);
 	assert_int_equal(newest_set(p)->facts.left, 50);
+	assert_int_equal(give_back_revived(p->app->give_back), 200);
+
+	keep_creating_writes(KIND_SENTINEL, "it comes just before the last transaction");
+	streams.before_exec = miss_a_deletion;
+	await_plan(p);
+	confirm_give_back(p, GIVE_TO_MASTER);
+	assert_int_equal(give_back_revived(p->app->give_back), 1);
+
+	keep_creating_writes(KIND_SENTINEL, "and the reply to that EXEC is lost");
+	streams.before_exec = miss_a_deletion;
+	streams.drops_exec_reply = true;
+	rig_run("--give-back mymaster --yes");
 	scenarios_end("deletions");
 }
 
