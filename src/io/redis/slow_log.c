@@ -14,6 +14,8 @@ enum { ENTRY_ID, ENTRY_TIME, ENTRY_AMOUNT, ENTRY_ARGV, ENTRY_ADDR, ENTRY_NAME, E
 #define MAX_ARG_BYTES   128
 #define TRUNCATION_MARK "... ("
 
+#define PREFIX_DIGITS 2 /* as in "app12:" */
+
 #define PREFIX_FIELD 7 /* the index of the key's prefix in a line of add_entry */
 
 static bool has_word(const char *list, const struct reply *word)
@@ -160,11 +162,19 @@ static size_t key_number(const struct reply *const *keys, size_t current)
 	return 0;
 }
 
+/* A key that starts with a mail address, an id or a token has no prefix. */
 static size_t prefix_length(const struct reply *key)
 {
-	const char *colon = memchr(key->str, ':', key->len);
+	size_t digits = 0;
 
-	return colon && colon - key->str < SLOW_KEY_BYTES - 1 ? (size_t)(colon - key->str) + 1 : 0;
+	for (size_t i = 0; i < key->len && i < SLOW_KEY_BYTES - 1; i++) {
+		digits += key->str[i] >= '0' && key->str[i] <= '9';
+		if (key->str[i] == '@' || digits > PREFIX_DIGITS)
+			return 0;
+		if (key->str[i] == ':')
+			return i + 1;
+	}
+	return 0;
 }
 
 /* text_clean leaves no tab or newline, so the value cannot break the line format. */

@@ -68,11 +68,23 @@ static void slow_log_keeps_only_key_prefixes(void **state)
 					       "secret secret:",
 					       "set a-secret-that-is-too-long-for-a-prefix:1 x",
 					       ("del 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 "
-						"4 5 6 7 8 9 0 ..._(50_more_arguments)")};
-	static const char *const expected[] = {
-	    "SET user: 14 2 #1", "SET  6 2 #2",  "SET user: 14 2 #1",          "EVAL cart: 11 4 #4",
-	    "EVAL  0 3 #0",      "ECHO  0 1 #0", "MEMORY USAGE cart: 11 1 #4", "?  0 1 #0",
-	    "SET  40 2 #9",      "DEL  1 80 #10"};
+						"4 5 6 7 8 9 0 ..._(50_more_arguments)"),
+					       "set secret@example.com:cart x",
+					       "set secret9f31:cart x",
+					       "set app12:345 x"};
+	static const char *const expected[] = {"SET user: 14 2 #1",
+					       "SET  6 2 #2",
+					       "SET user: 14 2 #1",
+					       "EVAL cart: 11 4 #4",
+					       "EVAL  0 3 #0",
+					       "ECHO  0 1 #0",
+					       "MEMORY USAGE cart: 11 1 #4",
+					       "?  0 1 #0",
+					       "SET  40 2 #9",
+					       "DEL  1 80 #10",
+					       "SET  23 2 #11",
+					       "SET  15 2 #12",
+					       "SET app12: 9 2 #13"};
 	struct slow_log_facts f;
 	char text[100];
 
