@@ -84,7 +84,7 @@ is_healthy() {
 
 all_know_spare() {
 	local port
-	for port in "${nodes[@]}"; do says "$port" ":$spare@.* slave " cluster nodes || return; done
+	for port in "${nodes[@]}"; do says "$port" ":$spare@.* slave" cluster nodes || return; done
 	says "$spare" "^cluster_known_nodes:$((${#nodes[@]} + 1))$" cluster info
 }
 
