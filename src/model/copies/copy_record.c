@@ -270,6 +270,15 @@ static bool may_have_client_changes(const struct info_facts *before, const struc
 	       now - earlier != change_counter_expiry_between(before, f) || has_new_keys(before, f);
 }
 
+/* A replica's brief INFO keeps the old counters. A full one has counted at least itself as a command. */
+static bool counts_all_changes(const struct info_facts *before, const struct info_facts *f)
+{
+	if (before->role != ROLE_REPLICA || f->role != ROLE_REPLICA)
+		return counts_only_clients(before, f);
+	return before->rdb_changes_since_last_save >= 0 && before->commands_processed >= 0 &&
+	       f->commands_processed > before->commands_processed;
+}
+
 static bool was_written(const struct info_facts *before, const struct info_facts *f,
 			int64_t span_ms)
 {
@@ -289,7 +298,7 @@ static bool was_written(const struct info_facts *before, const struct info_facts
 		return growth != 0 || f->role == ROLE_MASTER;
 	return (f->keys != before->keys && f->expired_keys == before->expired_keys &&
 		f->evicted_keys == before->evicted_keys) ||
-	       (!counts_only_clients(before, f) && copy_record_exceeds_idle(growth, span_ms));
+	       (!counts_all_changes(before, f) && copy_record_exceeds_idle(growth, span_ms));
 }
 
 /* Returns how much of the growth may be hellos that were queued while the server hung. */

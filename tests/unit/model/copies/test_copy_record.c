@@ -37,6 +37,31 @@ static void an_unreachable_replica_has_its_listed_offset_only_when_online(void *
 	world_end(&w);
 }
 
+static int64_t last_write_after(struct world *w, int offset, int changes, int commands)
+{
+	tick(w, 1000);
+	infof(w, id_at(w, 21002),
+	      INFO_HEAD "rdb_changes_since_last_save:%d\r\ntotal_commands_processed:%d\r\n"
+			"role:slave\r\nmaster_host:" HOST "\r\nmaster_port:21001\r\n" INFO_LINKED
+			"slave_repl_offset:%d\r\nmaster_replid:%040d\r\n",
+	      "standalone", 21002, changes, commands, offset, 1);
+	return node_at(w, 21002)->copy.held.last_write.offset;
+}
+
+/* Else a master that restarts from a complete snapshot seems to lack writes of its replicas. */
+static void published_messages_are_no_writes_of_a_replica(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	last_write_after(&w, 10000, 5, 100);
+	assert_int_equal(last_write_after(&w, 20000, 6, 110), 20000);
+	assert_int_equal(last_write_after(&w, 40000, 6, 120), 20000);
+	/* A brief INFO repeats both counters. */
+	assert_int_equal(last_write_after(&w, 60000, 6, 120), 60000);
+	world_end(&w);
+}
+
 static void write_and_poll(struct outage *o)
 {
 	outage_write(o, 0, 100);
@@ -82,6 +107,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(an_aof_is_not_trusted_while_its_writes_fail),
 	    cmocka_unit_test(an_unreachable_replica_has_its_listed_offset_only_when_online),
+	    cmocka_unit_test(published_messages_are_no_writes_of_a_replica),
 	    cmocka_unit_test(a_snapshot_lacks_the_writes_after_its_fork),
 	};
 
