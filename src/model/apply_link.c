@@ -459,6 +459,10 @@ void apply_answer(struct model *m, const struct observation *obs, struct node *n
 		n->link.resumed_ms = m->now_ms;
 	n->link.last_reply_ms = m->now_ms;
 	n->has_reported_watchers |= obs->question == ASK_SENTINEL_WATCHERS;
+	if (obs->question == ASK_SENTINEL_WATCHERS && obs->answer == ANSWER_REFUSED && is_lasting(obs->error)) {
+		n->watchers = FACT_UNKNOWN;
+		m->changed |= TOPIC_NODES; /* the poller reconsiders its subscription */
+	}
 	denials_answer(n, obs);
 	if (obs->question == ASK_CONFIG)
 		config_answer(m, obs, n);

@@ -37,7 +37,8 @@ static bool awaits_sentinels(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
 
-	return g->view_count == 0 && master && master->watchers > 0 && master->refusal_count == 0;
+	return g->view_count == 0 && master && master->watchers > 0 && master->refusal_count == 0 &&
+	       master->event_link.lost_ms == 0;
 }
 
 static size_t count_polled(const struct model *m, const struct deployment *d)

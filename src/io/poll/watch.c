@@ -20,6 +20,7 @@
 #include "io/net/resolver.h"
 #include "io/redis/parse.h"
 #include "analysis/cluster/open_slots.h"
+#include "model/failover/manager.h"
 #include "model/server_timing.h"
 
 unsigned watch_give(struct watch *w, const struct observation *obs)
@@ -298,7 +299,7 @@ static bool wants_events(const struct watch *w, const struct entry *e, const str
 {
 	if (n->is_sentinel)
 		return w->config.subscribe && !awaits_borrowed_login(w, e, n);
-	return n->watchers > 0 && n->link.state == LINK_UP &&
+	return node_may_have_sentinels(n) && n->link.state == LINK_UP &&
 	       (watch_is_plain(e) || sentinels_may_have_rivals(w->config.model, n, e->listened));
 }
 

@@ -27,11 +27,44 @@ const char *deployment_named_manager(const struct model *m, const struct deploym
 	return NULL;
 }
 
+static bool refuses_subscription(const struct node *n)
+{
+	return n->event_link.lost_ms != 0 && (n->event_link.error == ERROR_NOPERM ||
+					      n->event_link.error == ERROR_UNKNOWN_COMMAND);
+}
+
+bool node_may_have_sentinels(const struct node *n)
+{
+	if (n->watchers != FACT_UNKNOWN)
+		return n->watchers > 0;
+	/*
+	 * Sentinels subscribe on every replica too, which applications rarely do. The doubt stays,
+	 * because a failover closes those subscriptions.
+	 */
+	return refuses_subscription(n) || (n->info.role == ROLE_REPLICA && n->info.channels > 0);
+}
+
+/* Returns a name for Sentinels whose addresses redoubt may not read, or NULL. */
+static const char *hidden_sentinels(const struct model *m, const struct deployment *d)
+{
+	const char *name = NULL;
+
+	FOR_EACH_NODE(n, m, d->id) {
+		if (n->is_sentinel)
+			return NULL;
+		if (refuses_subscription(n) && node_may_have_sentinels(n))
+			name = n->watchers > 0 ? "Sentinel" : "a suspected Sentinel";
+	}
+	return name;
+}
+
 static const char *named_or_recognised(const struct model *m, const struct deployment *d)
 {
 	const char *name = deployment_named_manager(m, d);
 
-	return !name && d->has_pacemaker ? "Pacemaker" : name;
+	if (name || d->has_pacemaker)
+		return name ? name : "Pacemaker";
+	return d->kind == KIND_REPLICATION ? hidden_sentinels(m, d) : NULL;
 }
 
 const char *deployment_manager(const struct model *m, const struct deployment *d)

@@ -1,6 +1,7 @@
 /*
  * Decides who manages a deployment's failovers besides redoubt and the servers: a failover manager,
- * such as Pacemaker or keepalived. The operator names it, or redoubt recognises Pacemaker.
+ * such as Pacemaker or keepalived. The operator names it, or redoubt recognises Pacemaker. Sentinels
+ * count as one if redoubt's user may not subscribe to the channel that would name them.
  *
  * A manager runs beside ordinary servers, so all checks apply. A provider (server_kind.h) differs:
  * its servers follow rules that redoubt does not know.
@@ -17,6 +18,8 @@ const char *deployment_named_manager(const struct model *m, const struct deploym
 /* Return the manager's name, or NULL if none is known. d and g may be NULL. */
 const char *deployment_manager(const struct model *m, const struct deployment *d);
 const char *group_manager(const struct model *m, const struct group *g);
+/* True if clients subscribe to the Sentinels' channel on n, or to any if n refuses to say which. */
+bool node_may_have_sentinels(const struct node *n);
 
 /*
  * True if INFO f is from a replica that Pacemaker holds without a master. Its resource agent then

@@ -26,7 +26,7 @@ static bool becomes_foreign_replica(const struct model *m, const struct node *n,
 	    !endpoint_is_numeric(&f->master))
 		return false;
 	upstream = node_by_addr(m, &f->master);
-	return n->watchers == 0 && strcmp(f->run_id, n->info.run_id) == 0 &&
+	return n->watchers <= 0 && strcmp(f->run_id, n->info.run_id) == 0 &&
 	       endpoint_is_set(&f->master) && !(upstream && upstream->deployment_id == d->id);
 }
 

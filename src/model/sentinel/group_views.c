@@ -273,7 +273,7 @@ bool sentinels_sought(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 	return node_is_watched_master(m, n) && !group_may_reach_quorum(m, g) &&
-	       (n->watchers == 0 || (uint64_t)n->watchers > group_sentinels_known(m, g));
+	       (n->watchers <= 0 || (uint64_t)n->watchers > group_sentinels_known(m, g));
 }
 
 bool node_is_watched_master(const struct model *m, const struct node *n)

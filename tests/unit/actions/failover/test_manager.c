@@ -265,6 +265,48 @@ static void dead_master_is_not_reached_through_an_address_that_has_moved(void **
 	}
 }
 
+/* --- Sentinels that redoubt's user may not find --- */
+
+static void refuse_subscription(struct world *w, int port)
+{
+	const struct link_facts facts = {.state = LINK_FAILED, .events = true};
+	struct observation obs = observe(w, ASK_LINK, id_at(w, port));
+
+	obs.u.link = &facts;
+	obs.error = ERROR_NOPERM;
+	obs.text = "events refused: NOPERM";
+	apply(w, &obs);
+}
+
+static void unreadable_channel_makes_sentinels_a_manager(void **state)
+{
+	struct world w = dead_world();
+	struct observation count = observe(&w, ASK_SENTINEL_WATCHERS, id_at(&w, NEW));
+
+	(void)state;
+	count.answer = ANSWER_REFUSED;
+	count.error = ERROR_NOPERM;
+	apply(&w, &count);
+	assert_false(node_may_have_sentinels(node_at(&w, NEW)));
+	assert_null(deployment_manager(w.m, only_deployment(&w)));
+
+	info_replica_as(&w, id_at(&w, NEW), "standalone", NEW, HOST, OLD, 5100,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:2\r\n"
+			"pubsub_channels:1\r\n");
+	assert_true(node_may_have_sentinels(node_at(&w, NEW)));
+	refuse_subscription(&w, NEW);
+	tick(&w, 1);
+	struct run r = open_dialog(w, true, FAILOVER_ANY);
+
+	assert_advice(&r, "CHECK FIRST: a suspected Sentinel may be about to promote");
+	count.answer = ANSWER_OK;
+	count.error = ERROR_NONE;
+	count.u.watchers = 3;
+	apply(&r.w, &count);
+	assert_string_equal(deployment_manager(r.w.m, only_deployment(&r.w)), "Sentinel");
+	finish(&r);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -280,6 +322,7 @@ int main(void)
 	    cmocka_unit_test(only_an_operator_reads_of_the_risk),
 	    cmocka_unit_test(virtual_ip_is_a_warning_and_no_longer_the_route),
 	    cmocka_unit_test(dead_master_is_not_reached_through_an_address_that_has_moved),
+	    cmocka_unit_test(unreadable_channel_makes_sentinels_a_manager),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
