@@ -105,6 +105,23 @@ bool sentinels_would_keep(const struct chain *c)
 	return !(r && r->is_intermittent) && f.eligible > 0 && !may_choose_worse(c, &f);
 }
 
+/*
+ * Once the master is flagged, a Sentinel needs a replica's INFO of the last 5 s. Without a quorum it
+ * gets that only at its regular poll, sees the broken link, and then polls each second.
+ */
+static bool is_eligible_after_poll(const struct chain *c)
+{
+	struct forecast f;
+
+	forecast_group(c->p->m, c->g, FORECAST_MANUAL, c->p->now_ms, &f, NULL);
+	const struct forecast_replica *r = forecast_find(&f, c->future->id);
+
+	if (!r || r->passed_over != PASS_OLD_INFO || r->is_intermittent)
+		return false;
+	return r->info_age_ms != FACT_UNKNOWN && r->info_age_ms < SENTINEL_INFO_SEEN_MS &&
+	       !may_choose_worse(c, &f);
+}
+
 bool may_elect_worse(const struct chain *c)
 {
 	struct forecast f;
@@ -231,7 +248,8 @@ static enum plan_form sentinel_form(struct chain *c, const struct node *n,
 
 	bool awaits_poll = sentinel_poll_due_ms(c, n) != 0;
 
-	if (!awaits_poll && a_sentinel_can_act(c) && sentinels_would_keep(c))
+	if (!awaits_poll && a_sentinel_can_act(c) &&
+	    (sentinels_would_keep(c) || is_eligible_after_poll(c)))
 		return STEP_PROMOTE;
 	c->provides = GATE_VOTE;
 	return (awaits_poll || has_just_returned(c, n)) && !may_elect_worse(c)

@@ -70,7 +70,11 @@ static void failover_is_not_advised_without_a_good_replica(void **state)
 	struct world w = without_quorum();
 
 	(void)state;
+	/* The Sentinel's next poll is due, so the step stays. */
 	first.info_refresh_ms = second.info_refresh_ms = 8000;
+	lists(&w, 26001, first, second);
+	assert_string_equal(advice_of(&w), "promote 21002; do not start 21001 yet");
+	first.info_refresh_ms = second.info_refresh_ms = 20000;
 	lists(&w, 26001, first, second);
 	assert_has(advice_of(&w), "promote 21002 without the Sentinels");
 	assert_lacks(advice_of(&w), "press f");
