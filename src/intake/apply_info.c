@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/clients/client_recovery.h"
 #include "analysis/replication/redundancy.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -359,6 +360,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	if (!n->is_sentinel)
 		copy_record_update(m, n, f);
 	denials_info(n, f, m->now_ms);
+	client_recovery_skip_probe(m, n, f);
 	client_errors_update(m, n, f);
 	connect_probe_observe_info(m, n, f);
 	clients_record_memory(n, f);

@@ -160,6 +160,25 @@ static void record_writes(struct group *g, const struct node *master)
 	c->writers = c->writing_looks < QUIET_POLLS ? 0 : recent_clients(c);
 }
 
+/* A probe overwrites one key with a TTL at a fixed rate, and reads each value back. */
+void client_recovery_skip_probe(struct model *m, const struct node *n, const struct info_facts *f)
+{
+	const struct info_facts *before = &n->info;
+	struct group *g = group_get(m, n->group_id);
+
+	if (!g || g->comeback.master_id != n->id || g->comeback.changes < 0 ||
+	    before->keyspace_hits < 0 || f->keyspace_hits < before->keyspace_hits)
+		return;
+	int64_t probes = probe_of(g) ? 2 : 1, hits = f->keyspace_hits - before->keyspace_hits;
+	int64_t expected = probes * ((m->now_ms - n->info_at_ms) / PROBE_EVERY_MS);
+
+	if (f->volatile_keys <= 0 || f->keys != before->keys || hits < expected - 2 * probes ||
+	    hits > expected + 2 * probes)
+		return;
+	if (f->rdb_changes_since_last_save == fact_add(g->comeback.changes, hits))
+		g->comeback.changes = f->rdb_changes_since_last_save;
+}
+
 /* Connections that arrive as writes begin, or return after an outage, count immediately. */
 static void record_established(struct comeback *c, int64_t now_ms)
 {

@@ -59,6 +59,9 @@ bool client_recovery_has_writes(const struct group *g, int64_t since_ms, int64_t
  */
 void client_recovery_update(struct model *m, struct group *g, bool refuses);
 
+/* Call before INFO f replaces that of n. Keeps the probe of another redoubt from counting as a client. */
+void client_recovery_skip_probe(struct model *m, const struct node *n, const struct info_facts *f);
+
 /* True if CLIENT LIST should show which of the few connections of n belong to other redoubts. */
 bool client_recovery_needs_list(const struct model *m, const struct node *n);
 

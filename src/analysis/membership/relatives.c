@@ -52,6 +52,18 @@ static bool may_serve(const struct model *m, const struct node *n, const struct 
 	       n->info_at_ms > master->info_at_ms + model_late_after(m);
 }
 
+/* True if g's master is left alone, and redoubt saw a replica of its deployment move to n. */
+static bool has_taken_replica(const struct model *m, const struct group *g, const struct node *n)
+{
+	if (g->member_count > 1 || n->deployment_id != g->deployment_id ||
+	    model_deployment(m, g->deployment_id)->kind != KIND_REPLICATION)
+		return false;
+	FOR_EACH_MEMBER(replica, m, model_group(m, n->group_id))
+		if (replica->upstream_id == n->id && replica->repointed_ms != 0)
+			return true;
+	return false;
+}
+
 const struct node *group_relative(const struct model *m, const struct group *g,
 				  const struct node *except)
 {
@@ -62,8 +74,9 @@ const struct node *group_relative(const struct model *m, const struct group *g,
 	FOR_EACH_MODEL_NODE(n, m) {
 		if (n == master || n == except || !may_serve(m, n, master))
 			continue;
-		if (group_shares_history(m, g, n) && !are_kept_apart(m, master, n) &&
-		    (!best || has_better_data(m, n, best)))
+		if (!group_shares_history(m, g, n) && !has_taken_replica(m, g, n))
+			continue;
+		if (!are_kept_apart(m, master, n) && (!best || has_better_data(m, n, best)))
 			best = n;
 	}
 	return best;
@@ -88,12 +101,13 @@ bool relatives_are_declared(const struct model *m, const struct node *a, const s
 	       a->repointed_ms == 0 && b->repointed_ms == 0;
 }
 
-/* Neither source counts expiry. Only the second one can tell the probe's writes from a client's. */
+/* Neither source counts expiry. Only the first can tell a probe's writes, but it needs the counter. */
 static int64_t last_write_ms(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 
-	return g && g->probe ? g->comeback.written_ms : n->copy.changed_ms;
+	return g && (g->probe || g->comeback.changes >= 0) ? g->comeback.written_ms
+							   : n->copy.changed_ms;
 }
 
 /* The old master of a cutover has its last writes before the new one is promoted. */

@@ -1,7 +1,8 @@
 /*
  * A relative of a group is a running master that shares a replication id with one of its members
- * (model/replication/shared_history.h). It may be a replica that somebody has promoted, so no advice
- * makes a master beside it. It may also be a restored backup, so it never changes the membership.
+ * (model/replication/shared_history.h), or has taken its last replica. It may have replaced the
+ * group's master, so no advice makes a master beside it. It may also be a restored backup for another
+ * purpose, so it never changes the membership.
  * Configuration sections, separate Sentinels and the answer `separate` keep two groups apart.
  */
 #ifndef MEMBERSHIP_RELATIVES_H

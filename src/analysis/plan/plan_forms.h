@@ -62,10 +62,10 @@ FORM(STEP_MANAGER_CHOOSES, PLAN_FIX, WHEN_REPORTED,
      .brief = "do not demote {said} if {manager} wants it")
 FORM(STEP_CONFIRM_RELATIVE, PLAN_CONFIRM, WHEN_REPORTED,
      .text = "decide whether {other} has replaced {said} as master",
-     .line = "decide whether {other}, a master with the same history, has replaced {said}",
+     .line = "decide whether {other}, a related master, has replaced {said}",
      .brief = "has {other} replaced {said}?",
      .reason =
-	 "it shares a replication id with this group, so it is a promoted replica or a clone. "
+	 "it has a replication id or a replica of this group, so it is a successor or a clone. "
 	 "Until you answer, no step makes another master",
      .question = "Do both serve the same applications?", .answers = {ANSWER_SAME, ANSWER_SEPARATE})
 FORM(STEP_MANAGER_STARTS, PLAN_FIX, WHEN_REPORTED,

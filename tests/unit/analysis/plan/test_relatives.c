@@ -111,6 +111,40 @@ static void the_probe_is_no_client(void **state)
 	world_end(&o.w);
 }
 
+/* Two masters with one history overwrite keys. Returns the worst health after five polls. */
+static enum health health_at_rates(int writes, int hits)
+{
+	struct outage o = {.w = world_new()};
+
+	for (int port = 7001; port <= 7002; port++)
+		link_state(&o.w, target(&o.w, port), LINK_UP, NULL);
+	for (int second = 0; second < 5; second++) {
+		for (int port = 7001; port <= 7002; port++)
+			infof(&o.w, id_at(&o.w, port),
+			      INFO_HEAD
+			      "connected_clients:3\r\nrdb_changes_since_last_save:%d\r\n"
+			      "keyspace_hits:%d\r\nrole:master\r\nmaster_replid:%040d\r\n"
+			      "master_replid2:%040d\r\nmaster_repl_offset:%d\r\n"
+			      "second_repl_offset:50\r\n# Keyspace\r\ndb0:keys=9,expires=1\r\n",
+			      "standalone", port, second * writes, second * hits, port, 1,
+			      100 + second * 900);
+		tick(&o.w, 1000);
+	}
+	enum health health = worst_health(&o);
+
+	world_end(&o.w);
+	return health;
+}
+
+static void the_probe_of_another_redoubt_is_no_client(void **state)
+{
+	(void)state;
+	assert_int_equal(health_at_rates(10, 10), HEALTH_OK);
+	assert_int_equal(health_at_rates(11, 10), HEALTH_WARNING);
+	assert_int_equal(health_at_rates(10, 0), HEALTH_WARNING);
+	assert_int_equal(health_at_rates(2, 2), HEALTH_WARNING);
+}
+
 static void demote_works_on_either_master(void **state)
 {
 	struct outage o;
@@ -231,6 +265,7 @@ int main(void)
 	    cmocka_unit_test(only_two_written_masters_are_a_warning),
 	    cmocka_unit_test(separate_ends_the_warning),
 	    cmocka_unit_test(the_probe_is_no_client),
+	    cmocka_unit_test(the_probe_of_another_redoubt_is_no_client),
 	    cmocka_unit_test(demote_works_on_either_master),
 	    cmocka_unit_test(separate_frees_the_promotion),
 	    cmocka_unit_test(the_fence_needs_an_answer_unless_all_replicas_respond),
