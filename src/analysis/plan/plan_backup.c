@@ -361,12 +361,21 @@ static bool may_have_been_passed_over(const struct chain *c, const struct node *
 	       !is_only_failure(c, n);
 }
 
+/* Nothing shows whether a replaced master is off, or still serves clients behind a partition. */
+static bool may_serve_apart(const struct chain *c, const struct node *n, const struct node *master)
+{
+	return master && n != master && node_says_master(master) &&
+	       server_last_role(n) == ROLE_MASTER && standing_of(c->p->m, n) == STANDING_SILENT &&
+	       answer_of(n) != ANSWER_DISCARD;
+}
+
 void state_loss(const struct chain *c, struct draft *step, const struct node *n,
 		const struct node *master)
 {
 	bool is_unknown = !n->is_sentinel && n->info_at_ms == 0 && answer_of(n) != ANSWER_DISCARD;
 	bool may_lose = master ? loss_of(c, n, master) != OVERWRITE_NONE : is_unknown;
-	bool may_be_ahead = !may_lose && is_unknown && may_have_been_passed_over(c, n, master);
+	bool may_be_ahead = !may_lose && (is_unknown ? may_have_been_passed_over(c, n, master)
+						     : may_serve_apart(c, n, master));
 
 	if (((may_lose || may_be_ahead) && !has_backup(c, n)) || may_outgrow_backup(c->p->m, n)) {
 		step->server.lost_may_be_ahead = may_be_ahead;

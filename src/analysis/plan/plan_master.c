@@ -458,6 +458,9 @@ static void plan_rescue(struct chain *c, const struct node *master, const struct
 
 	if (needs_backup(c, master, holder) && cannot_resync(c, holder, master))
 		add_backup(c, master, holder);
+	/* A resync can take nothing from a saved copy, but would leave a paused master behind. */
+	else if (needs_backup(c, master, holder) && answer_of(holder) == ANSWER_SAVED)
+		chain_then(c, STEP_BACK_UP, master, holder);
 	/* The check of a manager takes longer than the resync that erases this copy. */
 	if (group_manager(c->p->m, c->g) && needs_backup(c, holder, master))
 		add_backup(c, holder, master);
