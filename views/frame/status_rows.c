@@ -262,21 +262,6 @@ static bool fit_order(struct status_rows *r, const struct forms *statements,
 	return fit(r, statements, fitting_form(orders, BRIEF_FORM, r->columns[1]));
 }
 
-/* Places a start with the files to keep first, if the whole statement fits as well. */
-static bool fit_whole_order(struct status_rows *r, const struct forms *statements,
-			    const struct headline *h)
-{
-	const char *statement = statements->text[0];
-	char order[STATUS_ROW_BYTES];
-
-	if (!has_order(h) || !h->todo_whole[0] || !text_starts_with(h->todo_whole, h->todo))
-		return false;
-	text_format(order, sizeof(order), "to do: %s%s%s", h->todo_whole, h->hold[0] ? "; " : "",
-		    h->hold);
-	return text_width(statement) <= r->columns[0] &&
-	       place(r, statement, strlen(statement), order);
-}
-
 static void fill_two_rows(struct status_rows *r, const struct forms *statements,
 			  const struct forms *steps, bool is_wait)
 {
@@ -333,7 +318,7 @@ void status_rows_fill(struct status_rows *rows, const struct headline *h, const 
 		list_waits(rows, h, &steps);
 	if (rows->columns[1] <= 0)
 		fill_one_row(rows, &statements, has_order(h) ? &steps : NULL);
-	else if (!fit_whole_order(rows, &statements, h))
+	else
 		fill_two_rows(rows, &statements, &steps, !has_order(h));
 	if (h->health >= HEALTH_WARNING && !steps.text[0][0])
 		add_default_step(rows, h);

@@ -12,6 +12,7 @@
 #include "analysis/membership/relatives.h"
 #include "analysis/reach/cause_text.h"
 #include "analysis/replication/data_loss.h"
+#include "analysis/state/group_state.h"
 #include "model/inventory/node_labels.h"
 #include "model/replication/stale_replica.h"
 #include "model/server_kind.h"
@@ -462,13 +463,10 @@ bool plan_step_keeps_files(const struct plan_step *step)
 	return false;
 }
 
-/* The status line has this clause only where it displaces no fact. */
 static void mention_kept_files(const struct plan_step *step, struct plan_text *out)
 {
-	if (!plan_step_keeps_files(step))
-		return;
-	PUT(out->line, "%s", out->text);
-	ADD(out->text, "; keep %s files first", step->server_count > 1 ? "their" : "its");
+	if (plan_step_keeps_files(step))
+		ADD(out->text, "; keep %s files first", step->server_count > 1 ? "their" : "its");
 }
 
 /* After the reset, no Sentinel would demote it. */
@@ -502,6 +500,20 @@ static void mention_relative(const struct format_ctx *s, const struct plan_step 
 	    "%s is a master with all of this data, so it was promoted. If it serves other "
 	    "applications, type :answer separate",
 	    NAME(s, target->id));
+}
+
+/* No server shows whether a standalone master is dead or restarts. The operator may know. */
+static void mention_restart(const struct format_ctx *s, const struct plan_step *step,
+			    struct plan_text *out)
+{
+	const struct group *g = model_group(s->m, step->about.group_id);
+	struct failover_state failover;
+
+	if (step->form != STEP_PROMOTE || !g || plan_target(s->m, step))
+		return;
+	group_failover_outlook(s->m, g, s->now_ms, &failover);
+	if (failover.awaits_restart)
+		ADD(out->text, ", unless %s is restarting", NAME(s, g->master_id));
 }
 
 bool plan_attaches_stale_replica(const struct model *m, const struct plan_step *step)
@@ -555,6 +567,7 @@ void plan_outline(const struct format_ctx *s, const struct plan_step *step, stru
 	mention_kept_files(step, out);
 	mention_service(s, step, out);
 	mention_relative(s, step, out);
+	mention_restart(s, step, out);
 	name_command(s, step, out);
 }
 

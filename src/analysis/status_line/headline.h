@@ -50,11 +50,11 @@ struct headline {
 	int64_t since_ms;          /* when the reported condition began; 0: unknown */
 	/* Only the most urgent part of the advice; or "". */
 	char todo_brief[SENTENCE_BYTES];
-	char todo_whole[SENTENCE_BYTES]; /* of a start, with the files to keep first; or "" */
 	char hold[SENTENCE_BYTES];       /* what must not be done yet; or "" */
 	char hold_brief[SENTENCE_BYTES]; /* the same without its reason */
 	bool waits;                      /* the operator need not act now */
 	bool names_dead;                 /* the advice is to bring a server back */
+	bool keeps_files;                /* it starts a server whose files must be kept first */
 	bool promotes;                   /* the advised step is a promotion */
 	struct problem about;            /* the subject of the advised step */
 	bool unprotected;      /* the headline reports that there is no automatic failover */

@@ -71,8 +71,8 @@ static void set_step(const struct format_ctx *s, const struct recovery_plan *pla
 
 	plan_outline(s, step, &text);
 	PUT(h->todo, "%s", s->names && text.line[0] ? text.line : text.text);
-	PUT(h->todo_brief, "%s", text.brief);
-	PUT(h->todo_whole, "%s", plan_step_keeps_files(step) ? text.text : "");
+	h->keeps_files = plan_step_keeps_files(step);
+	PUT(h->todo_brief, "%s%s", text.brief, h->keeps_files ? "; keep files first" : "");
 	h->waits = plan_step_waits(s->m, step);
 	h->promotes = step->kind == PLAN_PROMOTE;
 	h->names_dead = step->kind == PLAN_START ||
@@ -151,7 +151,8 @@ static void add_step_after_wait(const struct headline_ctx *t, const struct recov
 				continue;
 			one.is_ready = false; /* so that it offers no command yet */
 			plan_outline(&t->format, &one, &text);
-			ADD(t->h->todo, "; then %s", text.brief);
+			ADD(t->h->todo, "; then %s",
+			    plan_step_keeps_files(&one) ? text.text : text.brief);
 			return;
 		}
 }
@@ -200,5 +201,7 @@ size_t headline_todo_forms(const struct headline *h, const char *key_name,
 		write_advice(h, key_name, brief, "", out[count++], HEADLINE_TODO_BYTES);
 	if (key_name && h->key != HEADLINE_NO_KEY)
 		text_format(out[count++], HEADLINE_TODO_BYTES, "press %s", key_name);
+	else if (h->keeps_files) /* a cut would leave the start without its condition */
+		text_format(out[count++], HEADLINE_TODO_BYTES, "keep files, then start (press !)");
 	return count;
 }

@@ -310,6 +310,8 @@ static void add_no_failover(struct headline_ctx *t)
 	/* A wait is less important than this warning, but an order is not. */
 	if (t->h->waits || !t->h->todo[0])
 		headline_append(t, t->h->least, NULL, warning);
+	else if (t->h->keeps_files) /* a start is too long for the other forms */
+		headline_append(t, t->h->least, NULL, "no failover");
 }
 
 /* --- the whole line --------------------------------------------------------------------------- */

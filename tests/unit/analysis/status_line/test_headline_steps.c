@@ -212,7 +212,7 @@ static void start_is_not_advised_without_persistence(void **state)
 	assert_has(h.least, "masters are down; no failover");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
-	assert_has(rendered(&w, true), "| start 7004; do not start 7001 yet");
+	assert_has(rendered(&w, true), "| start 7004; keep its files first; do not start 7001 yet");
 	world_end(&w);
 }
 

@@ -350,7 +350,8 @@ static void script_kill_is_blocked_when_failover_is_imminent(void **state)
 	info_master(&w, 21002, 5000, LISTED(0, 21003, 5000));
 	assert_string_equal(line_of(&w).todo, "stop the old master 21001");
 	link_refused(&w, 21001);
-	assert_string_equal(line_of(&w).todo, "start 21001 as a replica of 21002");
+	assert_string_equal(line_of(&w).todo,
+			    "start 21001 as a replica of 21002; keep its files first");
 	world_end(&w);
 }
 

@@ -197,7 +197,7 @@ static void replaced_replica_advises_sentinel_reset(void **state)
 	sim_run(&s, 5);
 	sim_start(&s, 2); /* a restart is no replacement */
 	sim_run(&s, 5);
-	assert_string_equal(line_of(&s.w).todo, "start 21002");
+	assert_string_equal(line_of(&s.w).todo, "start 21002; keep its files first");
 	sim_run(&s, 60);
 	apply_local_facts(&s.w, ASK_ANSWER, id_at(&s.w, 21002),
 			  (union local_facts){.answer = {ANSWER_GONE, "operator"}});
@@ -207,7 +207,7 @@ static void replaced_replica_advises_sentinel_reset(void **state)
 	assert_string_equal(line_of(&s.w).todo_brief, "type :reset to remove the entry of 21002");
 	s.nodes[2].is_down = true;
 	sim_run(&s, 5);
-	assert_string_equal(line_of(&s.w).todo, "start 21003");
+	assert_string_equal(line_of(&s.w).todo, "start 21003; keep its files first");
 	world_end(&s.w);
 }
 
@@ -219,7 +219,7 @@ static void one_new_replica_does_not_make_two_entries_stale(void **state)
 	s.nodes[1].is_down = s.nodes[2].is_down = true;
 	sim_run(&s, 5);
 	add_replica(&s);
-	assert_string_equal(line_of(&s.w).todo, "start 21002 and 21003");
+	assert_string_equal(line_of(&s.w).todo, "start 21002 and 21003; keep their files first");
 	world_end(&s.w);
 }
 
