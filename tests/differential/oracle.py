@@ -12,6 +12,7 @@ class Listing:
     def __init__(self, events):
         self.lines = [event for event in events if event.get("event") == "key"]
         self.left = [line for line in self.lines if line["action"] == "leave"]
+        self.revived = [line for line in self.lines if line["action"] == "given" and line["reason"]]
         self.reasons = {self.key_of(line): line["reason"] for line in self.left if line["key"] is not None}
         self.mentioned = {self.key_of(line) for line in self.lines if line["key"] is not None}
 
@@ -95,9 +96,9 @@ def differing(one, other):
 
 
 def check_status(status, listing, sent_keyless):
-    if status == 0 and (listing.left or sent_keyless):
+    if status == 0 and (listing.left or listing.revived or sent_keyless):
         yield Failure("the status is 0 although writes are left")
-    elif status != 0 and not listing.left:
+    elif status != 0 and not (listing.left or listing.revived):
         yield Failure("the status is not 0 although nothing is listed", detail=f"status {status}")
     elif status not in (0, 5, 8):
         yield Failure("the give-back failed", detail=f"status {status}")
