@@ -339,7 +339,7 @@ static void note_sent(struct give_back *g, const struct batch_entry *e)
 		return;
 	e->group->lacks_key = e->existing < e->group->key_count;
 	e->group->may_be_revived = false;
-	*MEM_APPEND(w->sent, w->sent_count, w->sent_room) = e->group;
+	*MEM_APPEND(w->sent, w->sent_count, w->sent_room) = (size_t)(e->group - g->plan->groups);
 }
 
 static void check_last_transaction(struct give_back *g)
@@ -347,9 +347,12 @@ static void check_last_transaction(struct give_back *g)
 	struct give_back_work *w = g->work;
 	unsigned new_kinds = w->doubt.kinds & ~g->plan->missed_kinds;
 
-	for (size_t i = 0; new_kinds != 0 && i < w->sent_count; i++)
-		w->sent[i]->may_be_revived =
-		    (plan_may_create(g->plan, w->sent[i], give_server_now_ms(g)) & new_kinds) != 0;
+	for (size_t i = 0; new_kinds != 0 && i < w->sent_count; i++) {
+		struct plan_group *group = &g->plan->groups[w->sent[i]];
+
+		group->may_be_revived =
+		    (plan_may_create(g->plan, group, give_server_now_ms(g)) & new_kinds) != 0;
+	}
 	w->sent_count = 0;
 }
 

@@ -111,8 +111,8 @@ struct give_back_work {
 	/* Numbers of aborted transactions in a row, and of lost connections in a row. */
 	int aborts, disconnects;
 	struct give_batch batch;
-	/* The groups of the last transaction, until the next check for deletions. */
-	struct plan_group **sent;
+	/* Indexes in plan.groups of the last transaction, until the next check for deletions. */
+	size_t *sent;
 	size_t sent_count, sent_room;
 	struct background_job *job;
 	int save_error;
