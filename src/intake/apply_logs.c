@@ -273,8 +273,9 @@ static void apply_start(struct log_replay *r, struct logged_node *self)
 	} else if (self->last) {
 		struct incident_fact *fact =
 		    log_fact(r, fault_of(self), self, r->e,
-			     "not known why %s stopped: no shutdown is logged", self->name);
+			     "%s: stopped, and no shutdown is logged, as in a crash", self->name);
 
+		fact->time = TIME_OR_EARLIER;
 		detail = "no shutdown was logged";
 		o->restart = r->e;
 		log_fact_replace(r, fact, &self->down_fact);

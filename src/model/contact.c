@@ -100,11 +100,13 @@ size_t contact_count_servers(const struct model *m, const struct deployment *d, 
 }
 
 static void log_event(struct model *m, const struct deployment *d, enum event_kind kind,
-		      const char *detail)
+		      const char *detail, int64_t silent_ms)
 {
-	model_event(
-	    m, &(struct event_args){
-		   .kind = kind, .deployment_id = d->id, .subject = d->name, .detail = detail});
+	model_event(m, &(struct event_args){.kind = kind,
+					    .deployment_id = d->id,
+					    .subject = d->name,
+					    .detail = detail,
+					    .n[CONTACT_SILENT_MS] = silent_ms});
 }
 
 static void log_contact_loss(struct model *m, struct deployment *d)
@@ -114,7 +116,7 @@ static void log_contact_loss(struct model *m, struct deployment *d)
 
 	text_format(detail, sizeof(detail), "none of %zu servers answers",
 		    contact_count_servers(m, d, &share_host));
-	log_event(m, d, EVENT_NO_CONTACT, detail);
+	log_event(m, d, EVENT_NO_CONTACT, detail, m->now_ms - d->contact.since_ms);
 	d->contact.is_logged = true;
 }
 
@@ -126,7 +128,8 @@ static void end_contact_loss(struct model *m, struct deployment *d)
 	text_format(detail, sizeof(detail), "after %s",
 		    units_age(d->contact.back_ms - d->contact.since_ms, duration));
 	if (d->contact.is_logged)
-		log_event(m, d, EVENT_NO_CONTACT_OVER, detail);
+		log_event(m, d, EVENT_NO_CONTACT_OVER, detail,
+			  d->contact.back_ms - d->contact.since_ms);
 	d->contact = (struct contact){0};
 	m->changed |= TOPIC_HEALTH;
 	for (size_t i = 0; i < d->member_count; i++) {
@@ -245,7 +248,7 @@ void contact_log_gap(struct model *m, const struct deployment *d, int64_t from_w
 
 	text_format(detail, sizeof(detail), "%s to %s%s", clock_format_hms(from_wall_ms, from),
 		    clock_format_hms(to_wall_ms, to), clock_format_zone(to_wall_ms, zone));
-	log_event(m, d, EVENT_UNWATCHED, detail);
+	log_event(m, d, EVENT_UNWATCHED, detail, to_wall_ms - from_wall_ms);
 }
 
 void contact_advance_time(struct model *m, int64_t now_ms, int64_t wall_ms)

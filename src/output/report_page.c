@@ -4,18 +4,19 @@
 #include <string.h>
 
 #include "analysis/events/event_format.h"
-#include "analysis/health/outages.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/contact.h"
+#include "model/presence.h"
 #include "model/short_names.h"
 
 #define ROW_FACTS_MAX   40
 #define MAIN_OUTAGES    4 /* the longest; the total includes the others */
+#define CAUSES_MIN      3
 #define MOMENTS_MIN     6
-#define FRAME_WORDS     16    /* the heading and the labels */
+#define FRAME_WORDS     28    /* the headings and the labels */
 #define SAME_FAULT_MS   15000 /* between two signs of one fault */
 #define NOTICED_MS      5000  /* from a fault to its outage; logs show that only after down-after */
 #define LOGGED_MS       60000
@@ -41,7 +42,6 @@ struct choice {
 	struct item *items;
 	size_t count, cap;
 	bool is_cut[ROW_COUNT];
-	char total[80]; /* of several outages */
 	struct report_page *page;
 };
 
@@ -95,23 +95,41 @@ static bool did_harm(const struct choice *c, const struct incident_fact *request
 /* If the outage was not seen, only its failover can date it. */
 static bool leads_to_outage(const struct choice *c, const struct incident_fact *f)
 {
-	int64_t from_ms = f->from_ms - POLL_SLACK_MS;
+	bool is_older = f->time == TIME_OR_EARLIER && !c->r->o->logs;
+	int64_t from_ms = is_older ? c->in->from_ms : f->from_ms - POLL_SLACK_MS;
 
 	if (!has_any(c, IF_NO_MASTER, IF_REFUSED) && !has_any(c, IF_REQUEST, IF_REQUEST))
 		return has_fact(c, IF_PROMOTION, IF_PROMOTION, from_ms, f->to_ms + LOGGED_MS);
 	bool may_be_late = c->r->o->logs && !has_any(c, IF_MASTER_FAULT, IF_MASTER_FAULT);
 
-	return has_fact(c, IF_NO_MASTER, IF_REFUSED, from_ms,
+	return has_fact(c, IF_NO_MASTER, c->r->o->logs ? IF_REFUSED : IF_SUSPECTED, from_ms,
 			f->to_ms + (may_be_late ? LOGGED_MS : NOTICED_MS));
 }
 
-/* The outage is dated by the last reply, and the lost connection by the timeout. */
-static bool starts_outage(const struct choice *c, const struct incident_fact *link)
+static bool is_period(const struct incident_fact *f)
 {
-	for (const struct incident_fact *f = c->facts; f < c->end && f->kind <= IF_PAUSE; f++)
-		if (f->from_ms <= link->from_ms && link->from_ms - f->from_ms <= NOTICED_MS)
-			return !c->r->o->logs;
+	return f->kind <= IF_PAUSE && f->to_ms > f->from_ms;
+}
+
+/* True for a time without any replies that a seen outage includes. */
+static bool is_covered(const struct choice *c, const struct incident_fact *possible)
+{
+	for (const struct incident_fact *f = c->facts; f < c->end && f->kind <= IF_REFUSED; f++)
+		if (is_period(possible) && possible->node_id == 0 &&
+		    f->from_ms <= possible->from_ms + POLL_SLACK_MS &&
+		    f->to_ms + POLL_SLACK_MS >= possible->to_ms)
+			return true;
 	return false;
+}
+
+/* A time without replies extends an outage only if a master failed in it, or next to it. */
+static bool may_be_outage(const struct choice *c, const struct incident_fact *f)
+{
+	int64_t from_ms = f->from_ms - POLL_SLACK_MS, to_ms = f->to_ms + NOTICED_MS;
+
+	return is_period(f) && (has_fact(c, IF_NO_MASTER, IF_REFUSED, from_ms, to_ms) ||
+				has_fact(c, IF_MASTER_FAULT, IF_MASTER_FAULT, from_ms, to_ms) ||
+				has_fact(c, IF_PROMOTION, IF_PROMOTION, from_ms, to_ms));
 }
 
 static enum page_row row_of(const struct choice *c, const struct incident_fact *f)
@@ -144,13 +162,17 @@ static enum rank rank_of(const struct choice *c, const struct incident_fact *f, 
 
 	if (f->kind <= IF_REFUSED && f - c->facts >= MAIN_OUTAGES)
 		return RANK_FURTHER;
+	if (f->kind > IF_REFUSED && f->kind <= IF_PAUSE && is_covered(c, f))
+		return RANK_ROUTINE;
+	if (f->kind == IF_PAUSE && may_be_outage(c, f))
+		return RANK_MAIN;
 	if (f->kind == IF_REQUEST && row == ROW_CAUSE)
 		return RANK_MAIN;
 	if (f->kind == IF_STATE && !c->r->o->logs)
 		return RANK_ESSENTIAL;
 	if (f->kind == IF_REQUEST)
 		return is_near(c, f, IF_PROMOTION, IF_PROMOTION) ? RANK_ROUTINE : RANK_MINOR;
-	if (f->kind == IF_LINK && is_near(c, f, IF_MASTER_FAULT, IF_FAULT) && !starts_outage(c, f))
+	if (f->kind == IF_LINK && is_near(c, f, IF_MASTER_FAULT, IF_FAULT))
 		return RANK_ROUTINE;
 	if (f->kind == IF_FAULT || f->kind == IF_LINK)
 		return is_in_outage ? RANK_MAIN : RANK_FURTHER;
@@ -283,8 +305,11 @@ static void choose_by_rank(struct choice *c)
 		if (!i->fact)
 			continue;
 		best[i->row] = counts[i->row] == 0 ? i->rank : best[i->row];
-		if (!belongs_in_row(c, i, best[i->row]))
-			continue;
+		if (!belongs_in_row(c, i, best[i->row])) {
+			if (i->fact->kind != IF_FAULT)
+				continue;
+			i->row = ROW_ALSO;
+		}
 		i->is_in_row = counts[i->row]++ < ROW_FACTS_MAX || i->row == ROW_NOTES;
 		c->is_cut[i->row] |= !i->is_in_row;
 	}
@@ -301,11 +326,11 @@ static size_t count_words(const char *text)
 
 static bool leads_its_row(const struct choice *c, const struct item *item)
 {
-	const struct item *first = c->items;
+	size_t before = 0;
 
-	while (first->row != item->row)
-		first++;
-	return first == item;
+	for (const struct item *i = c->items; i < item; i++)
+		before += i->is_in_row && i->row == item->row;
+	return before < (item->row == ROW_CAUSE ? CAUSES_MIN : 1);
 }
 
 /* Takes one mention off the page, from the timeline first. Returns false if all must stay. */
@@ -321,7 +346,7 @@ static bool drop_least(struct choice *c)
 		if (i->is_in_row && i->row != ROW_NOTES && i->fact->kind != IF_LOSS &&
 		    !leads_its_row(c, i) && (i->rank > RANK_FURTHER || !has_long_timeline)) {
 			i->is_in_row = false;
-			c->is_cut[i->row] |= i->rank <= RANK_FURTHER;
+			c->is_cut[i->row] |= i->rank <= RANK_FURTHER && i->fact->kind != IF_KEPT;
 			return true;
 		}
 	}
@@ -330,57 +355,130 @@ static bool drop_least(struct choice *c)
 
 /* --- the words -------------------------------------------------------------------------------- */
 
+bool report_sees_masters(const struct report *r)
+{
+	for (size_t i = 0; i < r->d->group_count; i++) {
+		const struct node *n = model_node(r->m, r->d->groups[i]->master_id);
+
+		if (n && (node_is_hidden(n) || node_refusal(n, ASK_INFO)))
+			return false;
+	}
+	return true;
+}
+
 /* Without a promotion or a restart, the master still has what it acknowledged. */
 static bool master_stayed(const struct choice *c)
 {
 	for (const struct incident_fact *f = c->facts; f < c->end; f++)
-		if (f->is_open || f->kind == IF_SUSPECTED || f->kind == IF_PROMOTION ||
-		    f->kind == IF_ATTEMPT || f->kind == IF_MASTER_FAULT)
+		if (f->is_open || f->kind == IF_PROMOTION ||
+		    (f->kind == IF_MASTER_FAULT && !f->has_survived))
 			return false;
-	return true;
+	return report_sees_masters(c->r);
+}
+
+static bool precedes_start(const struct choice *c)
+{
+	for (const struct incident_fact *f = c->facts; f < c->end; f++)
+		if (f->time == TIME_OR_EARLIER)
+			return true;
+	return false;
 }
 
 static const char *missing_text(const struct choice *c, enum page_row row)
 {
 	bool is_logged = c->r->o->logs;
 
+	if (row == ROW_ALSO || row == ROW_NOTES)
+		return "";
+	if (row == ROW_OUTAGE && !is_logged && precedes_start(c))
+		return "none seen, but the faults began before redoubt watched";
 	if (row == ROW_OUTAGE && !is_logged)
 		return has_any(c, IF_PROMOTION, IF_PROMOTION) && !has_any(c, IF_REQUEST, IF_REQUEST)
 			   ? "not known"
 			   : "none seen";
-	if (row == ROW_DATA && !is_logged && c->in->weight == WEIGHT_MAJOR && master_stayed(c))
-		return "no loss seen: the master was neither restarted nor replaced";
+	if (row == ROW_DATA && (is_logged || !master_stayed(c)))
+		return "not known whether writes were lost";
+	if (row == ROW_DATA && precedes_start(c))
+		return "no loss seen while redoubt watched";
 	if (row == ROW_DATA)
-		return is_logged || c->in->weight == WEIGHT_MAJOR
-			   ? "not known whether writes were lost"
+		return c->in->weight == WEIGHT_MAJOR
+			   ? "no loss seen: the master was neither restarted nor replaced"
 			   : "no loss seen";
 	/* Logs do not show that a master was unreachable, only that it took part. */
 	if (row == ROW_CAUSE && is_harmless_change(c) && is_logged && !has_any(c, IF_KEPT, IF_KEPT))
 		return "not known; the failover was requested, and no failure is logged";
 	if (row == ROW_CAUSE && is_harmless_change(c))
 		return "none: a planned change, with no sign of failed or lost writes";
-	return row == ROW_ACTION && !is_logged ? "none seen" : row == ROW_NOTES ? "" : "not known";
+	return row == ROW_ACTION && !is_logged ? "none seen" : "not known";
 }
 
-/* Only observed outages have exact lengths. Those of several shards or causes can overlap. */
-static void describe_total(struct choice *c)
-{
-	char length[UNITS_BYTES];
-	struct outages all;
-	int64_t ms = 0;
-	size_t count = 0;
+struct total {
+	int64_t ms, from_ms, to_ms;
+	size_t periods, separate;
+	bool is_open; /* it began before redoubt started, or is not over */
+};
 
-	outages_of(c->r->m, c->r->d, c->in->from_ms, c->r->o->now_ms, &all);
-	for (; count < all.count && all.items[count].from_ms <= c->in->to_ms; count++)
-		ms += all.items[count].to_ms - all.items[count].from_ms;
-	outages_free(&all);
-	text_format(c->total, sizeof(c->total), "%zu outage%s, %s seen in all: ", count,
-		    count == 1 ? "" : "s", units_duration(ms, length));
+static int by_start(const void *a, const void *b)
+{
+	return COMPARE(((const struct incident_fact *)a)->from_ms,
+		       ((const struct incident_fact *)b)->from_ms);
+}
+
+/* Adds up the outages up to the kind `last`. Those of several shards or causes can overlap. */
+static struct total total_of(const struct choice *c, enum fact_kind last)
+{
+	struct incident_fact *all = mem_alloc((c->in->count + 1) * sizeof(*all));
+	struct total t = {0};
+
+	for (const struct incident_fact *f = c->facts; f < c->end; f++)
+		if (f->kind <= IF_REFUSED ||
+		    (f->kind <= last && may_be_outage(c, f) && !is_covered(c, f)))
+			all[t.periods++] = *f;
+	qsort(all, t.periods, sizeof(*all), by_start);
+	t.from_ms = t.to_ms = all->from_ms;
+	for (const struct incident_fact *f = all; f < all + t.periods; f++) {
+		bool meets_gap = contact_has_gap_between(c->r->d, f->from_ms - POLL_SLACK_MS,
+							 f->to_ms + POLL_SLACK_MS);
+
+		t.separate += f == all || f->from_ms > t.to_ms + 1000;
+		t.ms += max_i64(f->to_ms - max_i64(f->from_ms, t.to_ms), 0);
+		t.to_ms = max_i64(t.to_ms, f->to_ms);
+		t.is_open |= f->is_open && (!meets_gap || f->to_ms >= c->r->o->now_ms ||
+					    f->time == TIME_OR_EARLIER);
+	}
+	free(all);
+	return t;
+}
+
+/* Only observed outages have exact lengths. Where redoubt saw nothing, the total has two limits. */
+static void write_total(const struct choice *c, struct buf *out)
+{
+	struct total seen = total_of(c, IF_REFUSED), most = total_of(c, IF_PAUSE);
+	char least_text[UNITS_BYTES], most_text[UNITS_BYTES];
+
+	if (c->r->o->logs || most.periods < 2)
+		return;
+	units_duration(seen.ms, least_text);
+	units_duration(most.ms, most_text);
+	if (most.separate > 1)
+		buf_addf(out, "%zu periods, ", most.separate);
+	if (most.ms - seen.ms < POLL_SLACK_MS)
+		buf_addf(out, "%s%s", most.is_open ? "at least " : "", least_text);
+	else if (most.is_open)
+		buf_addf(out, "at least %s, possibly %s or more", least_text, most_text);
+	else
+		buf_addf(out, "between %s and %s", least_text, most_text);
+	buf_addstr(out, " in all, from ");
+	report_add_time(c->r, most.from_ms, &c->in->from_ms, out);
+	buf_addstr(out, most.is_open && precedes_start(c) ? " or earlier to " : " to ");
+	report_add_time(c->r, most.to_ms, &c->in->from_ms, out);
+	buf_addstr(out, ": ");
 }
 
 static bool is_dated(const struct item *i)
 {
-	return i->row == ROW_CAUSE || i->row == ROW_NOTES || i->fact->kind <= IF_SUSPECTED;
+	return i->row == ROW_CAUSE || i->row == ROW_ALSO || i->row == ROW_NOTES ||
+	       i->fact->kind <= IF_SUSPECTED || is_period(i->fact);
 }
 
 /* An outage that the first poll finds has begun at an unknown time, and so has its cause. */
@@ -388,11 +486,14 @@ static bool is_found_at_start(const struct choice *c, const struct item *i)
 {
 	const struct deployment *d = c->r->d;
 
+	if (i->fact->time == TIME_OR_EARLIER)
+		return true;
 	if (c->r->o->logs || i->row == ROW_NOTES ||
 	    llabs(i->at_ms - d->complete_ms) > FIRST_POLL_MS)
 		return false;
 	for (const struct incident_fact *f = c->facts; f < c->end && f->kind <= IF_REFUSED; f++)
-		if (f->is_open && !contact_watched_period(d, f->from_ms, f->from_ms) &&
+		if (f->is_open && f->from_ms - d->complete_ms <= FIRST_POLL_MS &&
+		    !contact_watched_period(d, f->from_ms, f->from_ms) &&
 		    i->at_ms <= f->from_ms + POLL_SLACK_MS)
 			return true;
 	return false;
@@ -400,9 +501,20 @@ static bool is_found_at_start(const struct choice *c, const struct item *i)
 
 static void add_date(const struct choice *c, const struct item *i, struct buf *out)
 {
-	buf_addstr(out, i->row == ROW_OUTAGE ? " (from " : " (");
+	bool has_end = i->row == ROW_OUTAGE && i->fact->to_ms - i->at_ms >= 1000 &&
+		       !c->r->o->logs && (!i->fact->is_open || i->fact->to_ms < c->r->o->now_ms);
+
+	buf_addstr(out, i->row == ROW_OUTAGE && !has_end ? " (from " : " (");
 	report_add_time(c->r, i->at_ms, &c->in->from_ms, out);
-	buf_addstr(out, is_found_at_start(c, i) ? " or earlier)" : ")");
+	if (is_found_at_start(c, i))
+		buf_addstr(out, " or earlier");
+	else if (i->fact->time == TIME_OR_LATER)
+		buf_addstr(out, " or later");
+	if (has_end) {
+		buf_addstr(out, " to ");
+		report_add_time(c->r, i->fact->to_ms, &c->in->from_ms, out);
+	}
+	buf_addch(out, ')');
 }
 
 /* Returns what follows the fact's subject, if it suits several subjects too; else NULL. */
@@ -415,7 +527,8 @@ static const char *predicate_of(const struct item *i)
 
 static bool says_the_same(const struct item *a, const struct item *b)
 {
-	if (!b->is_in_row || a->row != b->row || a->fact->kind != b->fact->kind)
+	if (!b->is_in_row || a->row != b->row || a->fact->time != b->fact->time ||
+	    (a->fact->kind != b->fact->kind && a->row != ROW_CAUSE))
 		return false;
 	if (is_dated(a) && llabs(a->at_ms - b->at_ms) > POLL_SLACK_MS)
 		return false;
@@ -446,7 +559,8 @@ static void write_row(const struct choice *c, struct item *items, size_t count, 
 	const char *separator = "";
 
 	buf_reset(out);
-	buf_addstr(out, row == ROW_OUTAGE ? c->total : "");
+	if (row == ROW_OUTAGE)
+		write_total(c, out);
 	for (struct item *i = items; i < items + count; i++) {
 		if (!i->is_in_row || i->row != row)
 			continue;
@@ -500,8 +614,6 @@ void report_page_fill(const struct report *r, const struct incidents *all,
 	*out = (struct report_page){0};
 	for (const struct incident_fact *f = c.facts; f < c.end; f++)
 		add_fact(&c, f);
-	if (!r->o->logs && in->count > 1 && facts[1].kind <= IF_REFUSED)
-		describe_total(&c);
 	add_milestones(&c);
 	choose_by_rank(&c);
 	while (write_page(&c) > PAGE_WORDS && drop_least(&c))

@@ -10,7 +10,17 @@
 
 #define PAGE_WORDS 300
 
-enum page_row { ROW_OUTAGE, ROW_DATA, ROW_CAUSE, ROW_ACTION, ROW_END, ROW_NOTES, ROW_COUNT };
+/* ROW_ALSO has the faults that are not known to be a cause. */
+enum page_row {
+	ROW_OUTAGE,
+	ROW_DATA,
+	ROW_CAUSE,
+	ROW_ALSO,
+	ROW_ACTION,
+	ROW_END,
+	ROW_NOTES,
+	ROW_COUNT
+};
 
 struct page_moment {
 	int64_t at_ms;
@@ -29,5 +39,7 @@ struct report_page {
 void report_page_fill(const struct report *r, const struct incidents *all,
 		      const struct incident *in, struct report_page *out);
 void report_page_free(struct report_page *p);
+/* False if redoubt's access hides a master from it. */
+bool report_sees_masters(const struct report *r);
 
 #endif

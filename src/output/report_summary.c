@@ -10,7 +10,7 @@
 #define LABEL_COLUMNS 10
 #define DATE_BYTES    10
 
-static const char *const row_labels[ROW_COUNT] = {"Outage", "Data",   "Cause",
+static const char *const row_labels[ROW_COUNT] = {"Outage", "Data",   "Cause", "Also",
 						  "Action", "At end", "Notes"};
 
 void report_incidents(const struct report *r, struct incidents *out)
@@ -45,7 +45,7 @@ static void add_period(const struct report *r, const struct incident *in, const 
 char *report_fact_text(const struct incident_fact *f, char out[static SENTENCE_BYTES])
 {
 	text_format(out, SENTENCE_BYTES, "%s", f->text);
-	if (f->repeats > 0 && f->kind < IF_MASTER)
+	if (f->repeats > 0 && f->kind < IF_NOT_KNOWN)
 		text_append(out, SENTENCE_BYTES, ", %u times", f->repeats + 1);
 	return out;
 }
@@ -98,6 +98,9 @@ void report_summary(struct report *r, const struct failover_record *only)
 	if (!r->o->logs && !only)
 		add_period(r, &(struct incident){.from_ms = r->from_ms, .to_ms = r->o->now_ms},
 			   "\nThis report covers ", ".\n");
+	if (!r->o->logs && !report_sees_masters(r))
+		buf_addstr(r->out, "\nredoubt could not query every master, so it may have missed "
+				   "outages, restarts and losses.\n");
 	if (all.total == 0)
 		buf_addf(r->out, "\n%s\n",
 			 r->o->logs ? REPORT_NOTHING_LOGGED

@@ -7,17 +7,23 @@
 #include "analysis/events/event_format.h"
 #include "analysis/health/health.h"
 #include "analysis/health/outages.h"
+#include "analysis/reach/access.h"
 #include "analysis/reach/cause_text.h"
 #include "analysis/replication/data_loss.h"
+#include "analysis/replication/loss_record.h"
 #include "analysis/status_line/headline.h"
+#include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "model/contact.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/presence.h"
 
 #define REVISION_MS   5000  /* a cause that is replaced so soon was only a first guess */
 #define OVERLAP_MS    1000  /* a cause that outlasts the next one by more was not replaced */
 #define STALL_SEEN_MS 1000  /* from the end of a stall to its event */
+#define RELINK_MS     30000 /* from the end of a fault until its replicas are linked again */
 #define SAME_LOSS_MS  10000 /* between two events about one loss */
 
 size_t incident_votes(const struct server_logs *logs, const struct failover_record *f)
@@ -103,6 +109,34 @@ static bool add_stray_writes(const struct incident_scope *s, const struct failov
 	return true;
 }
 
+/* The polls cannot show the writes that followed the last one, but they limit them. */
+static void add_loss_limit(const struct incident_scope *s, const struct failover_record *f,
+			   struct incident_fact fact, struct incident_facts *out)
+{
+	char text[CLOCK_ISO_BYTES + UNITS_BYTES];
+
+	if (f->old_closed && f->old_died)
+		incident_fact_add(
+		    out, fact,
+		    "no loss seen in the failover: at most the last %s of writes to %s can be "
+		    "missing",
+		    units_duration(
+			max_i64(f->step_ms[STEP_LOST] - f->replicated_ms, INCIDENT_SHORTEST_MS),
+			text),
+		    f->old_master);
+	else if (contact_has_gap_between(s->d, f->replicated_ms, failover_replaced_ms(f)))
+		incident_fact_add(
+		    out, fact,
+		    "not known for the failover: writes that %s accepted after %s can be missing",
+		    f->old_master, clock_format_hms(model_wall_ms(s->m, f->replicated_ms), text));
+	else
+		incident_fact_add(out, fact,
+				  "no loss seen in the failover: only writes that %s accepted "
+				  "after %s can be missing",
+				  f->old_master,
+				  clock_format_hms(model_wall_ms(s->m, f->replicated_ms), text));
+}
+
 /* Lost writes that redoubt has captured or announced have events of their own. */
 static void add_observed_loss(const struct incident_scope *s, const struct failover_record *f,
 			      struct incident_fact fact, struct incident_facts *out)
@@ -120,6 +154,8 @@ static void add_observed_loss(const struct incident_scope *s, const struct failo
 	fact.extent = bytes;
 	if (f->verdict == VERDICT_NO_LOSS || (f->verdict == VERDICT_UNJUDGED && bytes == 0))
 		incident_fact_add(out, as(fact, IF_KEPT), "the failover lost no write to %s", old);
+	else if (f->replicated_ms != 0 && f->stray_bytes <= 0)
+		add_loss_limit(s, f, as(fact, IF_NOT_KNOWN), out);
 	else if (bytes > 0)
 		incident_fact_add(
 		    out, as(fact, IF_MAYBE_LOSS),
@@ -136,35 +172,60 @@ static bool is_in_outage(const struct incident_facts *all, int64_t at_ms)
 	for (size_t i = 0; i < all->count; i++) {
 		const struct incident_fact *f = &all->items[i];
 
-		if (f->kind <= IF_CLUSTER_DOWN && f->from_ms < at_ms && f->to_ms >= at_ms)
+		if (f->kind <= IF_REFUSED && f->from_ms < at_ms &&
+		    f->to_ms + STALL_SEEN_MS >= at_ms)
 			return true;
 	}
 	return false;
+}
+
+/* Adds what the failover knows about its old master, unless that server's own fault says it. */
+static void add_old_fate(const struct incident_scope *s, const struct server_faults *faults,
+			 const struct failover_record *f, struct incident_facts *out)
+{
+	struct incident_fact fact = {
+	    .kind = IF_MASTER_FAULT, .node_id = f->old_master_id, .from_ms = failover_begin_ms(f)};
+	const struct node *old = model_node(s->m, f->old_master_id);
+	enum old_fate fate = failover_old_fate(f);
+	bool is_plain = fate <= FATE_HUNG || fate == FATE_UNREACHABLE;
+	char busy[SENTENCE_BYTES];
+
+	if (failover_busy_text(f, busy, sizeof(busy)))
+		incident_fact_add(out, fact, "%s: %s", f->old_master, busy);
+	else if (is_plain && server_fault_between(faults, server_fault_id(s->m, f->old_master_id),
+						  fact.from_ms, failover_replaced_ms(f)))
+		return;
+	else if (f->cause == CAUSE_CRASH)
+		incident_fact_add(out, fact, "%s: %s", f->old_master, old_fate_text(fate));
+	else if (f->origin == FAILOVER_OBSERVED && f->old_offset == FACT_UNKNOWN && old &&
+		 !node_is_hidden(old))
+		incident_fact_add(out, fact, "%s: the old master had not answered redoubt",
+				  f->old_master);
 }
 
 static void add_observed_failover(const struct incident_scope *s, const struct failover_record *f,
 				  struct incident_fact fact, struct incident_facts *out)
 {
 	int64_t ms = failover_unwritable_ms(f);
-	char busy[SENTENCE_BYTES];
+	bool is_explained =
+	    is_in_outage(out, fact.from_ms) || contact_gap_start(s->d, fact.from_ms) != 0;
 
 	add_observed_loss(s, f, fact, out);
 	incident_fact_add(out, as(fact, IF_MASTER), "%s is master", f->new_master)->node_id = 0;
-	if (ms == FACT_UNKNOWN && !is_in_outage(out, fact.from_ms))
-		incident_fact_add(out, as(fact, IF_PAUSE), "not known for the failover to %s",
-				  f->new_master);
+	if (ms == FACT_UNKNOWN && !is_explained && failover_old_answered(f) && f->old_heard)
+		incident_fact_add(
+		    out, as(fact, IF_PAUSE),
+		    "none seen in the failover: %s answered throughout, but writes may have waited",
+		    f->old_master);
+	else if (ms == FACT_UNKNOWN && !is_explained)
+		incident_fact_add(
+		    out, as(fact, IF_PAUSE), "not known for the failover to %s%s", f->new_master,
+		    fact.from_ms < s->d->complete_ms ? ", which preceded redoubt's start" : "");
 	else if (ms > 0 && f->waited_ms != FACT_UNKNOWN)
 		incident_fact_add(out, as(fact, IF_PAUSE), "writes waited %lld ms", (long long)ms);
 	else if (ms > 0 && failover_unwritable_is_limit(f))
 		incident_fact_add(out, as(fact, IF_PAUSE), "no master for at most %lld ms",
 				  (long long)ms);
-	fact.from_ms = failover_begin_ms(f);
-	fact.node_id = f->old_master_id;
-	if (f->cause == CAUSE_CRASH)
-		incident_fact_add(out, as(fact, IF_MASTER_FAULT), "%s: %s", f->old_master,
-				  failover_busy_text(f, busy, sizeof(busy))
-				      ? busy
-				      : old_fate_text(failover_old_fate(f)));
 }
 
 static const struct log_entry *last_step(const struct log_evidence *lines)
@@ -176,8 +237,8 @@ static const struct log_entry *last_step(const struct log_evidence *lines)
 	return e;
 }
 
-static void add_failover(const struct incident_scope *s, const struct failover_record *f,
-			 struct incident_facts *out)
+static void add_failover(const struct incident_scope *s, const struct server_faults *faults,
+			 const struct failover_record *f, struct incident_facts *out)
 {
 	const struct log_evidence *lines = s->logs ? server_logs_evidence(s->logs, f) : NULL;
 	int64_t replaced_ms = failover_replaced_ms(f);
@@ -203,8 +264,10 @@ static void add_failover(const struct incident_scope *s, const struct failover_r
 	if (both_ms > 0)
 		incident_fact_add(out, as(fact, IF_TWO_MASTERS), "two masters for %s",
 				  units_duration(both_ms, length));
-	if (!lines && replaced_ms != 0)
+	if (!lines && replaced_ms != 0) {
 		add_observed_failover(s, f, fact, out);
+		add_old_fate(s, faults, f, out);
+	}
 	fact.from_ms =
 	    !lines && f->step_ms[STEP_TRY] != 0 ? f->step_ms[STEP_TRY] : failover_begin_ms(f);
 	if (lines && lines->cause) {
@@ -216,35 +279,6 @@ static void add_failover(const struct incident_scope *s, const struct failover_r
 	    (f->step_ms[STEP_SDOWN] | f->step_ms[STEP_ODOWN]) == 0 && f->logged_fate == FATE_NONE)
 		incident_fact_add(out, as(fact, IF_REQUEST), "%s requested a failover",
 				  f->operator_name[0] ? f->operator_name : "an operator or a tool");
-}
-
-static void add_outages(const struct incident_scope *s, struct incident_facts *out)
-{
-	static const enum fact_kind kinds[] = {
-	    [OUTAGE_PROBE] = IF_REFUSED,
-	    [OUTAGE_NO_ANSWER] = IF_UNREACHABLE,
-	    [OUTAGE_REFUSED] = IF_REFUSED,
-	    [OUTAGE_NO_MASTER] = IF_NO_MASTER,
-	    [OUTAGE_CLUSTER_DOWN] = IF_CLUSTER_DOWN,
-	};
-	char text[OUTAGE_TEXT_BYTES];
-	struct outages all;
-
-	outages_by_cause(s->m, s->d, s->since_ms, s->now_ms, &all);
-	for (size_t i = 0; i < all.count; i++) {
-		struct incident_fact fact = {.kind = kinds[all.items[i].kind]};
-
-		fact.from_ms = all.items[i].from_ms;
-		fact.to_ms = all.items[i].to_ms;
-		fact.is_open = all.items[i].is_ongoing || all.items[i].may_be_longer;
-		outage_describe(s->m, &all.items[i], text);
-		incident_fact_add(out, fact, "%s", text);
-		if (!all.items[i].is_ongoing)
-			incident_fact_add(
-			    out, (struct incident_fact){.kind = IF_STATE, .from_ms = fact.to_ms},
-			    "the outage is over");
-	}
-	outages_free(&all);
 }
 
 /* --- events ----------------------------------------------------------------------------------- */
@@ -390,6 +424,9 @@ static void describe_event(const struct model *m, const struct event *e,
 	else if (!(is_about_kept_writes(e) && describe_kept(m, e, text)) &&
 		 !(e->kind == EVENT_RESYNC && event_describe_past(m, e, text)))
 		event_describe(m, e, text);
+	/* The rate of refusals is that of the first moment. */
+	if (e->kind == EVENT_WRITES_REFUSED)
+		text[strcspn(text, ";")] = '\0';
 }
 
 /* If redoubt never saw the old master, a promotion can lack a failover record. */
@@ -422,11 +459,49 @@ static int64_t decided_failover_ms(const struct model *m, const struct event *e)
 	return 0;
 }
 
-static enum fact_kind kind_of(const struct model *m, const struct event *e)
+static bool ends_fault(const struct model *m, const struct server_faults *faults,
+		       const struct event *restart)
+{
+	const struct server_fault *f =
+	    server_fault_between(faults, server_fault_id(m, restart->node_id),
+				 restart->mono_ms - STALL_SEEN_MS, restart->mono_ms);
+
+	return f && f->outcome == OUTCOME_RESTARTED;
+}
+
+/* True if a replica's link fails by itself, and not because a server of its group is lost. */
+static bool is_link_fault(const struct model *m, const struct server_faults *faults,
+			  const struct event *e)
+{
+	for (size_t i = 0; e->kind == EVENT_REPLICA_STUCK && i < faults->count; i++) {
+		const struct server_fault *f = &faults->items[i];
+
+		if ((f->is_master || f->node_id == server_fault_id(m, e->node_id)) &&
+		    f->from_ms <= e->mono_ms && f->to_ms + RELINK_MS >= e->mono_ms)
+			return false;
+	}
+	return e->kind == EVENT_REPLICA_STUCK;
+}
+
+/* True if a replica was promoted while its master served, and did not replace it. */
+static bool made_second_master(const struct model *m, const struct server_faults *faults,
+			       const struct event *e)
+{
+	for (size_t i = 0; i < faults->count; i++) {
+		const struct server_fault *f = &faults->items[i];
+
+		if ((f->is_master || f->precedes_start) && f->from_ms <= e->mono_ms &&
+		    f->to_ms >= e->mono_ms)
+			return false;
+	}
+	return !outage_event_is_of_master(m, e);
+}
+
+static enum fact_kind kind_of(const struct model *m, const struct server_faults *faults,
+			      const struct event *e)
 {
 	static const enum fact_kind kinds[EVENT_KIND_COUNT] = {
 	    [EVENT_NO_CONTACT] = IF_SUSPECTED,
-	    [EVENT_NO_CONTACT_OVER] = IF_PAUSE,
 	    [EVENT_UNWATCHED] = IF_PAUSE,
 	    [EVENT_CAUSE] = IF_FAULT,
 	    [EVENT_STOPPED] = IF_FAULT,
@@ -462,9 +537,17 @@ static enum fact_kind kind_of(const struct model *m, const struct event *e)
 	    [EVENT_WRITES_SAVED] = IF_MAYBE_LOSS,
 	};
 
-	if (e->kind == EVENT_RESTARTED && outage_event_is_of_master(m, e))
+	if (server_faults_cover(m, faults, e) ||
+	    (e->kind == EVENT_LINK_LOST && access_explains(m, e)))
+		return 0;
+	if (e->kind == EVENT_RESTARTED && outage_event_is_of_master(m, e) &&
+	    !ends_fault(m, faults, e))
 		return IF_MASTER_FAULT;
-	return is_unrecorded_promotion(m, e) ? IF_PROMOTION : kinds[e->kind];
+	if (is_link_fault(m, faults, e))
+		return IF_FAULT;
+	if (is_unrecorded_promotion(m, e))
+		return made_second_master(m, faults, e) ? IF_FAULT : IF_PROMOTION;
+	return kinds[e->kind];
 }
 
 static bool is_worth_stating(const struct incident_scope *s, const struct event *e,
@@ -479,30 +562,68 @@ static bool is_worth_stating(const struct incident_scope *s, const struct event 
 	       !repeats_loss(s, e);
 }
 
-/* A master can keep its clients waiting for less time than its peers need to report it down. */
-static void add_possible_outage(const struct incident_scope *s, const struct event *e,
-				struct incident_fact fact, struct incident_facts *out)
+/* A master can keep its clients waiting for less time than a poll or its peers need to notice. */
+static void add_short_outage(const struct incident_scope *s, const struct event *e,
+			     struct incident_fact fact, struct incident_facts *out)
 {
-	bool is_stall = e->kind == EVENT_STOOD_STILL;
-
-	if (!(is_stall ||
-	      (e->kind == EVENT_LINK_LOST && e->n[LINK_SILENT_MS] > LINK_NEVER_REPLIED)) ||
-	    !outage_event_is_of_master(s->m, e) ||
-	    is_in_outage(out, e->mono_ms - (is_stall ? STALL_SEEN_MS : 0)))
+	if (!outage_event_is_of_master(s->m, e) || is_in_outage(out, e->mono_ms - STALL_SEEN_MS))
 		return;
-	if (is_stall)
+	if (e->kind == EVENT_STOOD_STILL)
 		incident_fact_add(out, as(fact, IF_PAUSE), "clients of %s waited while it stalled",
 				  e->addr);
-	else
+	else if (fact.kind == IF_MASTER_FAULT && s->d->kind != KIND_CLUSTER &&
+		 contact_gap_start(s->d, e->mono_ms) == 0)
 		incident_fact_add(out, as(fact, IF_PAUSE),
-				  "possible: master %s did not answer redoubt", e->addr);
+				  "too short to measure, while %s restarted", e->addr);
 }
 
-static void add_event(const struct incident_scope *s, const struct event *e,
-		      struct incident_facts *out)
+/* Clients may have had an outage for as long as redoubt saw nothing. */
+static void add_gap(const struct incident_scope *s, const struct event *e,
+		    struct incident_fact fact, struct incident_facts *out)
+{
+	const struct event *end = e;
+	char length[UNITS_BYTES];
+
+	while (e->kind == EVENT_NO_CONTACT && end &&
+	       (end->kind != EVENT_NO_CONTACT_OVER || end->deployment_id != e->deployment_id))
+		end = event_log_from(model_events(s->m), end->seq + 1);
+	fact.from_ms -= e->n[CONTACT_SILENT_MS];
+	fact.is_open = !end || end->mono_ms > s->now_ms;
+	fact.to_ms = fact.is_open ? s->now_ms : fact.from_ms + end->n[CONTACT_SILENT_MS];
+	units_duration(fact.to_ms - fact.from_ms, length);
+	if (e->kind == EVENT_UNWATCHED)
+		incident_fact_add(out, fact, "not watched for %s", length);
+	else
+		incident_fact_add(out, fact, "no server answered redoubt for %s%s", length,
+				  fact.is_open ? ", not over" : "");
+}
+
+/* A restart from before the first poll has no event of its own. */
+static void add_prior_restart(const struct incident_scope *s, const struct event *loss,
+			      struct incident_facts *out)
+{
+	const struct group *g = model_group(s->m, loss->group_id);
+	const struct node *n = model_node(s->m, loss->node_id);
+	struct incident_fact fact = {.kind = IF_MASTER_FAULT,
+				     .node_id = loss->node_id,
+				     .from_ms = n ? node_started_ms(n) : 0};
+
+	if (!g || llabs(loss->mono_ms - g->loss.first_ms) > LOSS_FIRST_REPLIES_MS)
+		return;
+	if (fact.from_ms == 0 || fact.from_ms > loss->mono_ms) {
+		fact.from_ms = loss->mono_ms;
+		fact.time = TIME_OR_EARLIER;
+	} else if (fact.from_ms + STALL_SEEN_MS > g->loss.first_ms) {
+		return;
+	}
+	incident_fact_add(out, fact, "%s restarted before redoubt watched", loss->addr);
+}
+
+static void add_event(const struct incident_scope *s, const struct server_faults *faults,
+		      const struct event *e, struct incident_facts *out)
 {
 	int64_t failover_ms = decided_failover_ms(s->m, e);
-	struct incident_fact fact = {.kind = kind_of(s->m, e),
+	struct incident_fact fact = {.kind = kind_of(s->m, faults, e),
 				     .node_id = e->node_id,
 				     .from_ms = failover_ms != 0 ? failover_ms : e->mono_ms};
 	const char *prefix = failover_ms != 0 ? "later, " : "";
@@ -510,30 +631,53 @@ static void add_event(const struct incident_scope *s, const struct event *e,
 
 	if (!is_worth_stating(s, e, fact.kind))
 		return;
+	if ((e->kind == EVENT_NO_CONTACT || e->kind == EVENT_UNWATCHED) &&
+	    e->n[CONTACT_SILENT_MS] > 0) {
+		add_gap(s, e, fact, out);
+		return;
+	}
+	if (e->what == WHAT_RESTART)
+		add_prior_restart(s, e, out);
 	if (e->kind == EVENT_DATA_LOST || e->kind == EVENT_FLUSHED)
 		fact.extent = e->n[KEYS_BEFORE] - e->n[KEYS_AFTER];
 	const struct event *end = e->kind == EVENT_DATA_LOST ? end_of_loss(s, e) : NULL;
 
 	describe_event(s->m, e, text);
+	if (e->kind == EVENT_OWN_ROLE_CHANGED && fact.kind == IF_FAULT)
+		text_format(text, sizeof(text), "%s was made a second master", e->addr);
 	if (end)
 		text_append(text, sizeof(text), " (later: %s)", end->detail);
 	incident_fact_add(out, fact, "%s%s",
 			  e->kind == EVENT_WRITES_KEPT ? "lost unless given back: " : prefix, text);
-	add_possible_outage(s, e, fact, out);
+	add_short_outage(s, e, fact, out);
 }
 
 /* A loss has its event, and a failover its record. This adds the verdict on a restart. */
-static void add_restart_verdict(const struct group *g, struct incident_facts *out)
+static void add_restart_verdict(const struct model *m, const struct group *g,
+				struct incident_facts *out)
 {
 	const struct loss_record *r = &g->loss.record;
 	struct incident_fact fact = {.node_id = g->master_id, .from_ms = r->at_ms};
+	const struct node *master = model_node(m, g->master_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+	const char *name = master ? endpoint_format(&master->addr, addr) : "the master";
+	/* A replica's resync can also get such a record, if its master was never a replica. */
+	bool has_restarted = r->is_restart && master && master->restarts.last_ms != 0;
 
-	if (r->is_restart && r->verdict == VERDICT_NO_LOSS)
-		incident_fact_add(out, as(fact, IF_KEPT), "the restart lost no write");
-	else if (r->is_restart && r->verdict == VERDICT_NOT_KNOWN)
-		incident_fact_add(out, as(fact, IF_NOT_KNOWN),
-				  "not known whether the restart lost writes");
-	if (r->backup[0])
+	if (has_restarted && r->verdict == VERDICT_NO_LOSS)
+		incident_fact_add(out, as(fact, IF_KEPT), "%s: the restart lost no write", name);
+	else if (r->is_restart && r->verdict == VERDICT_NOT_KNOWN && !r->backup[0])
+		incident_fact_add(
+		    out, as(fact, IF_NOT_KNOWN), "%s: %s", name,
+		    has_restarted
+			? "not known whether the restart lost writes"
+			: "no loss seen, but not known whether it has all that its replicas had");
+	if (r->backup[0] && r->verdict == VERDICT_NOT_KNOWN)
+		incident_fact_add(
+		    out, as(fact, IF_NOT_KNOWN),
+		    "no loss seen; if %s had writes that the master lacks, they are in its backup",
+		    r->backup);
+	else if (r->backup[0])
 		incident_fact_add(out, as(fact, IF_KEPT),
 				  "the backup of %s has the overwritten data", r->backup);
 }
@@ -589,27 +733,31 @@ static void add_present(const struct incident_scope *s, struct incident_facts *o
 void incident_facts_collect(const struct incident_scope *s, struct incident_facts *out)
 {
 	const struct event_log *log = model_events(s->m);
+	struct server_faults faults = {0};
 
 	for (size_t i = 0; s->logs && i < s->logs->facts.count; i++)
 		if (s->logs->facts.items[i].deployment_id == s->d->id)
 			incident_fact_add(out, s->logs->facts.items[i], "%s",
 					  s->logs->facts.items[i].text);
-	if (!s->logs)
-		add_outages(s, out);
+	if (!s->logs) {
+		server_faults_of(s->m, s->d, s->now_ms, &faults);
+		incident_facts_add_outages(s, &faults, out);
+	}
 	for (size_t i = 0; i < model_failover_count(s->m); i++) {
 		const struct failover_record *f = model_failover_at(s->m, i);
 
 		if (f->deployment_id == s->d->id && failover_begin_ms(f) <= s->now_ms &&
 		    !failover_lost_race(s->m, f))
-			add_failover(s, f, out);
+			add_failover(s, &faults, f, out);
 	}
 	if (s->logs)
 		return;
 	for (size_t i = 0; i < event_log_count(log); i++)
 		if (event_log_at(log, i)->deployment_id == s->d->id &&
 		    event_log_at(log, i)->mono_ms <= s->now_ms)
-			add_event(s, event_log_at(log, i), out);
+			add_event(s, &faults, event_log_at(log, i), out);
 	for (size_t i = 0; i < s->d->group_count; i++)
-		add_restart_verdict(s->d->groups[i], out);
+		add_restart_verdict(s->m, s->d->groups[i], out);
 	add_present(s, out);
+	free(faults.items);
 }

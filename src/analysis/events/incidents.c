@@ -62,7 +62,10 @@ static int by_text(const void *a, const void *b)
 
 static bool is_outage_or_failover(const struct incident_fact *f)
 {
-	return f->kind <= IF_REFUSED || f->kind == IF_PROMOTION || f->kind == IF_ATTEMPT;
+	bool is_master_silent = f->kind == IF_SUSPECTED && f->node_id != 0 && !f->evidence[0];
+
+	return f->kind <= IF_REFUSED || is_master_silent || f->kind == IF_PROMOTION ||
+	       f->kind == IF_ATTEMPT;
 }
 
 static int64_t onset_ms(const struct incident_fact *f)

@@ -2,9 +2,11 @@
 #ifndef EVENTS_INCIDENTS_H
 #define EVENTS_INCIDENTS_H
 
+#include "analysis/events/server_faults.h"
 #include "model/logs/server_logs.h"
 
-#define INCIDENTS_MAX 200 /* the last ones in the order below are only counted */
+#define INCIDENTS_MAX        200 /* the last ones in the order below are only counted */
+#define INCIDENT_SHORTEST_MS 100 /* the order of replies distorts a shorter time */
 
 struct incident {
 	int64_t from_ms, to_ms;
@@ -31,6 +33,9 @@ void incidents_free(struct incidents *all);
 
 /* Adds the facts of the logs, or of the observed events, and those of the failover records. */
 void incident_facts_collect(const struct incident_scope *s, struct incident_facts *out);
+/* The part of that which is about observed outages, also possible ones, and about lost servers. */
+void incident_facts_add_outages(const struct incident_scope *s, const struct server_faults *faults,
+				struct incident_facts *out);
 /* Returns the known votes for the leading Sentinel. `logs` may be NULL. */
 size_t incident_votes(const struct server_logs *logs, const struct failover_record *f);
 

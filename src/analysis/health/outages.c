@@ -17,6 +17,8 @@
 #define OUTAGE_MIN_MS 1000
 /* The first INFO after a reconnection reveals a restart within this time. */
 #define RESTART_SEEN_MS 3000
+/* It usually takes no longer than this. */
+#define INFO_DELAY_MS 40
 /* Polls find a cluster up again within this time of the promotion that restored it. */
 #define CLUSTER_UP_SEEN_MS 1500
 /* A cluster master refuses keys for this long after its start (cluster.c: CLUSTER_WRITABLE_DELAY). */
@@ -27,6 +29,7 @@ struct open_outage {
 	struct outage outage;
 	enum event_kind opened_by;
 	uint32_t node_id;
+	int64_t lost_ms;   /* of its event */
 	bool is_confirmed; /* false: only redoubt's own connection may have failed */
 	bool has_timed_out;
 };
@@ -37,6 +40,8 @@ struct outage_scan {
 	struct outages *out;
 	struct open_outage *open; /* owned */
 	size_t count, cap;
+	int64_t silent_ms;            /* the start of the last loss of contact */
+	int64_t heard_ms, contact_ms; /* the first reply after it, and its -no-contact */
 };
 
 static void add(struct outages *list, const struct outage *o)
@@ -113,9 +118,15 @@ bool outage_event_is_of_master(const struct model *m, const struct event *e)
 	const struct group *g = model_group(m, group_id_of(m, e));
 	const struct failover_record *next = g ? promotion_after(m, g->id, e->mono_ms) : NULL;
 	uint32_t id = model_node_resolve(m, e->node_id);
+	const struct node *n = model_node(m, id);
 
-	return g && id != 0 &&
-	       id == model_node_resolve(m, next ? next->old_master_id : g->master_id);
+	if (!n) /* it has left since */
+		return next && e->node_id != 0 && e->node_id == next->old_master_id;
+	/* A target that has never answered gets a group of its own, whatever its role was. */
+	if (g && !next && n->info_at_ms == 0 && g->member_count == 1 && g->view_count == 0 &&
+	    !n->member)
+		return false;
+	return g && id == model_node_resolve(m, next ? next->old_master_id : g->master_id);
 }
 
 /* --- events ----------------------------------------------------------------------------------- */
@@ -150,8 +161,12 @@ static void begin(struct outage_scan *r, const struct event *e, enum outage_kind
 		       .group_id = group_id_of(r->m, e)},
 	    .opened_by = e->kind,
 	    .node_id = e->node_id,
+	    .lost_ms = e->mono_ms,
 	    .is_confirmed = is_confirmed,
 	    .has_timed_out = silent_ms > LINK_NEVER_REPLIED};
+	/* Its event has waited for the other servers to reconnect. */
+	if (e->kind == EVENT_LINK_LOST && e->mono_ms == r->contact_ms)
+		b->outage.from_ms = r->heard_ms;
 }
 
 /* The outage of a lost master ends with the promotion of another one at the latest. */
@@ -164,6 +179,9 @@ static void finish(struct outage_scan *r, struct open_outage *b, int64_t at_ms, 
 	b->outage.to_ms = at_ms;
 	b->outage.is_ongoing = goes_on;
 	if (f && failover_replaced_ms(f) <= at_ms) {
+		/* A record from before the loss shows that this is no outage of an earlier session. */
+		b->is_confirmed |=
+		    f->step_ms[STEP_LOST] != 0 && f->step_ms[STEP_LOST] <= b->lost_ms;
 		b->outage.to_ms = failover_replaced_ms(f);
 		b->outage.is_ongoing = false;
 	}
@@ -223,11 +241,12 @@ static void end_by_return(struct outage_scan *r, const struct event *back)
 	finish(r, b, goes_on ? failover_replaced_ms(f) : back->mono_ms, false);
 }
 
-/* A quick restart falls between two polls, but its effect on a cluster is known. */
+/* A quick restart falls between two polls, but its effect on a cluster is known. It adds to a seen outage. */
 static void read_restart(const struct outage_scan *r, const struct event *e, int64_t now_ms)
 {
 	const struct group *g = model_group(r->m, e->group_id);
 	int64_t to_ms = e->mono_ms + WRITABLE_DELAY_MS;
+	bool was_seen = false;
 
 	if (r->d->kind != KIND_CLUSTER || !outage_event_is_of_master(r->m, e) ||
 	    g->first_slot == SLOT_COUNT || cluster_is_forming(r->d, e->mono_ms))
@@ -235,14 +254,13 @@ static void read_restart(const struct outage_scan *r, const struct event *e, int
 	for (size_t i = 0; i < r->out->count; i++) {
 		const struct outage *o = &r->out->items[i];
 
-		if (o->group_id == e->group_id && o->from_ms < e->mono_ms &&
-		    o->to_ms + RESTART_SEEN_MS >= e->mono_ms && !o->may_be_longer)
-			return;
+		was_seen |= o->group_id == e->group_id && o->from_ms < e->mono_ms &&
+			    o->to_ms + RESTART_SEEN_MS >= e->mono_ms && !o->may_be_longer;
 	}
 	add(r->out, &(struct outage){.kind = OUTAGE_REFUSED,
-				     .from_ms = e->mono_ms,
+				     .from_ms = e->mono_ms - (was_seen ? INFO_DELAY_MS : 0),
 				     .to_ms = to_ms < now_ms ? to_ms : now_ms,
-				     .may_be_longer = true,
+				     .may_be_longer = !was_seen,
 				     .group_id = e->group_id});
 }
 
@@ -259,11 +277,23 @@ static bool is_failure_of_link(const struct model *m, const struct event *e)
 	       !access_explains(m, e);
 }
 
+static void read_contact(struct outage_scan *r, const struct event *e)
+{
+	if (e->kind == EVENT_NO_CONTACT) {
+		r->silent_ms = e->mono_ms - e->n[CONTACT_SILENT_MS];
+	} else if (r->silent_ms != 0 && e->n[CONTACT_SILENT_MS] > 0) {
+		r->heard_ms = r->silent_ms + e->n[CONTACT_SILENT_MS];
+		r->contact_ms = e->mono_ms;
+	}
+}
+
 static void read_event(struct outage_scan *r, const struct event *e, int64_t now_ms)
 {
 	bool is_standalone = r->d->kind == KIND_REPLICATION;
 
-	if (is_failure_of_link(r->m, e) && outage_event_is_of_master(r->m, e))
+	if (e->kind == EVENT_NO_CONTACT || e->kind == EVENT_NO_CONTACT_OVER)
+		read_contact(r, e);
+	else if (is_failure_of_link(r->m, e) && outage_event_is_of_master(r->m, e))
 		begin(r, e, OUTAGE_NO_ANSWER, is_standalone);
 	else if (e->kind == EVENT_SDOWN || e->kind == EVENT_ODOWN || e->kind == EVENT_NODE_PFAIL ||
 		 e->kind == EVENT_NODE_FAIL)
@@ -429,14 +459,18 @@ void outage_describe(const struct model *m, const struct outage *o,
 	};
 	const struct group *g = model_group(m, o->group_id);
 	const struct deployment *d = g ? model_deployment(m, g->deployment_id) : NULL;
+	const struct failover_record *next = g ? promotion_after(m, g->id, o->from_ms + 1) : NULL;
 	bool is_named = d && d->group_count > 1;
 	int64_t partial_ms = o->partial_ms >= 1000 ? o->partial_ms : 0;
 	char length[UNITS_BYTES];
 
 	out[0] = '\0';
-	if (is_named)
-		text_append(out, OUTAGE_TEXT_BYTES,
-			    "%s%s: ", d->kind == KIND_CLUSTER ? "shard of " : "", g->name);
+	/* A shard has the name of its master at that time. */
+	if (is_named && d->kind == KIND_CLUSTER)
+		text_append(out, OUTAGE_TEXT_BYTES, "shard of %s: ",
+			    next && next->old_master[0] ? next->old_master : g->name);
+	else if (is_named)
+		text_append(out, OUTAGE_TEXT_BYTES, "%s: ", g->name);
 	if (partial_ms != 0)
 		text_append(out, OUTAGE_TEXT_BYTES, "a shard had no master for %s, then ",
 			    units_duration(partial_ms, length));

@@ -39,14 +39,11 @@ bool cause_is_aftermath(const struct cause_search *s, enum root_kind kind, int64
 	return false;
 }
 
-static void log_event(struct model *m, const struct deployment *d, enum event_kind kind,
-		      const char *detail, size_t brief_bytes)
+static void log_event(struct model *m, const struct deployment *d, struct event_args args)
 {
-	model_event(m, &(struct event_args){.kind = kind,
-					    .deployment_id = d->id,
-					    .subject = d->name,
-					    .detail = detail,
-					    .n[CAUSE_BRIEF_BYTES] = (int64_t)brief_bytes});
+	args.deployment_id = d->id;
+	args.subject = d->name;
+	model_event(m, &args);
 }
 
 static struct logged_cause *obtain_entry(const struct model *m, struct deployment *d,
@@ -84,7 +81,10 @@ static void record(struct model *m, struct deployment *d, const struct root_caus
 	if (len > strlen(text.full) || memcmp(text.full, text.brief, len) != 0 ||
 	    text.full[len] == ',')
 		len = strlen(text.full);
-	log_event(m, d, EVENT_CAUSE, text.full, len);
+	log_event(m, d,
+		  (struct event_args){.kind = EVENT_CAUSE,
+				      .detail = text.full,
+				      .n = {(int64_t)len, c->kind, (int64_t)c->servers}});
 }
 
 /* The duration is a lower bound, because finding a cause takes the servers' timeouts. */
@@ -100,7 +100,7 @@ static void log_end(struct model *m, const struct deployment *d, const struct lo
 	else
 		text_format(detail, sizeof(detail), "%s (ended after at least %s)", e->text,
 			    units_age(seen_ms, lasted));
-	log_event(m, d, EVENT_CAUSE_OVER, detail, 0);
+	log_event(m, d, (struct event_args){.kind = EVENT_CAUSE_OVER, .detail = detail});
 }
 
 void cause_log_update(struct model *m, struct deployment *d)

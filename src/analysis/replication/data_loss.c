@@ -189,6 +189,8 @@ void data_loss_describe_event(const struct model *m, const struct event *e, char
 	write_amount(&g->loss, r, false, out, size);
 	if (r == &g->loss.record)
 		append_total(&g->loss, out, size);
+	if (r->lost.expiring > 0 && r->bytes > 0 && count_lost_keys(r) == 0)
+		text_append(out, size, ", counting expiry");
 	text_append(out, size, "%s%s", reason,
 		    r->is_remainder ? ", and without older data that a promotion restored" : "");
 }

@@ -44,7 +44,9 @@ void loss_alert_begin(struct model *m, struct group *g, const struct node *maste
 		model_event_of(m, master,
 			       (struct event_args){
 				   .kind = cause == LOSS_DELETED ? EVENT_FLUSHED : EVENT_DATA_LOST,
-				   .what = has_own_event(m, g) ? WHAT_SAME_LOSS : WHAT_ELSE,
+				   .what = has_own_event(m, g)     ? WHAT_SAME_LOSS
+					   : cause == LOSS_RESTART ? WHAT_RESTART
+								   : WHAT_ELSE,
 				   .detail = loss.text + loss.summary_at,
 				   .n = {loss.before, loss.now, (int64_t)loss.summary_len}});
 }

@@ -169,7 +169,8 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(WHAT_NEW_CLIENTS, "new-clients")     /* +writes-refused: only those are refused */      \
 	X(WHAT_CHANGE, "change")               /* +not-watched: what changed meanwhile */      \
 	X(WHAT_NEXT_CAUSE, "next-cause")       /* +writes-refused: that goes on, for another reason */ \
-	X(WHAT_SAME_LOSS, "same-loss")         /* +data-lost, +writes-lost: the other one reports this loss too */
+	X(WHAT_SAME_LOSS, "same-loss")         /* +data-lost, +writes-lost: the other one reports this loss too */ \
+	X(WHAT_RESTART, "restart")             /* +data-lost: a restart of the master caused it */
 
 enum event_what {
 #define X(id, name) id,
@@ -186,7 +187,9 @@ enum event_what {
 /* The numbers of an event are its kind's. Those about slots have where their detail can be cut: slots_text_cut. */
 #define EVENT_NUMBERS 3
 enum { ODOWN_AGREE, ODOWN_NEEDED }; /* +odown: Sentinels; 0 needed: not told */
-enum { CAUSE_BRIEF_BYTES };         /* +cause: the length of its detail without roles; 0: not known */
+/* +cause: the length of its detail without roles, its enum root_kind, and its number of servers; 0: not known */
+enum { CAUSE_BRIEF_BYTES, CAUSE_KIND, CAUSE_SERVERS };
+enum { CONTACT_SILENT_MS };         /* +no-contact, -no-contact, +not-watched: the time without replies */
 enum { KEYS_BEFORE, KEYS_AFTER };   /* +data-lost of a master; 0 before: not known */
 enum { EPOCH_NOW };                 /* +cluster-epoch */
 enum { BEFORE_IS_BOUND };           /* +before: 1 if its time is only a limit */

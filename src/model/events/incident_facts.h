@@ -59,6 +59,8 @@ struct fact_kind_info {
 	enum fact_weight weight;
 };
 
+enum fact_time { TIME_SEEN, TIME_OR_EARLIER, TIME_OR_LATER };
+
 struct incident_fact {
 	enum fact_kind kind;
 	uint32_t deployment_id, node_id;
@@ -67,6 +69,8 @@ struct incident_fact {
 	bool
 	    may_be_alias; /* only its own log names this replica, so another node can be the same */
 	bool is_open;     /* its end is not known */
+	bool has_survived;      /* of IF_MASTER_FAULT: the same process answered again */
+	enum fact_time time;    /* qualifies from_ms */
 	int64_t from_ms, to_ms; /* on the model's clock */
 	int64_t extent;         /* keys of IF_LOSS, bytes of IF_MAYBE_LOSS; 0: not known */
 	const char *text;       /* "": withdrawn, or an unknown state */

@@ -200,6 +200,8 @@ struct failover_record {
 	int64_t stray_changes;    /* of keys there, between polls after the promotion; 0 or FACT_UNKNOWN: none were counted */
 	int64_t crash_bytes;      /* of a master that was lost: at most so much of its last writes the new one has
 				   * not; FACT_UNKNOWN */
+	int64_t replicated_ms;    /* the new master has all that the lost one had accepted by then; 0: not known */
+	bool old_closed;          /* the lost master's connection was closed, so it accepted nothing later */
 	/* By --probe, as clients felt it (model/probe/probe.h). 0 and FACT_UNKNOWN: not seen */
 	bool client_probed;       /* it was on: without a failed write none failed */
 	int64_t client_failed_ms; /* the first write that failed was begun */

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/copies/change_counter.h"
@@ -30,6 +31,20 @@ static void update_stray_bytes(struct failover_record *f, const struct node *old
 		f->stray_bytes = bytes;
 }
 
+/* Returns the time of the old master's last poll whose writes the promoted replica has, or 0. */
+static int64_t last_replicated_poll_ms(const struct node *old, const struct node *promoted)
+{
+	const struct lag_meter *s = &promoted->lag_meter;
+	int64_t offset = promoted->info.second_repl_offset - 1;
+
+	if (old->info.master_repl_offset <= offset)
+		return old->info_at_ms;
+	for (size_t i = s->master_id == old->id ? s->mark_count : 0; i-- > 0;)
+		if (s->marks[i].offset <= offset)
+			return s->marks[i].at_ms;
+	return 0;
+}
+
 /* Estimates the unreplicated bytes: the old master's last known offset, plus its estimated writes
  * until the crash, minus the offset of the promotion (second_repl_offset). */
 static void estimate_crash_loss(const struct group *g, struct failover_record *f,
@@ -48,6 +63,8 @@ static void estimate_crash_loss(const struct group *g, struct failover_record *f
 	if (bytes >= MISSED_MIN_BYTES && ((g && g->comeback.looks_before > 0) ||
 					  (new_info->keys >= 0 && new_info->keys < old_info->keys)))
 		f->missed_bytes = bytes;
+	f->replicated_ms = max_i64(f->replicated_ms, last_replicated_poll_ms(old, promoted));
+	f->old_closed = !old->link.fell_silent && !old->link.lost_with_all;
 	if (old->link.lost_with_all)
 		return;
 	if (old->repl_rate_bytes_s > 0)

@@ -195,7 +195,7 @@ static void planned_move(void **state)
 		if (ours)
 			writes_waited(&w, 26001, 480);
 		write_report(&w, NULL, &text);
-		assert_has(buf_str(&text), ours ? "**Outage:** writes waited 480 ms" : "**Outage:** not known");
+		assert_has(buf_str(&text), ours ? "**Outage:** writes waited 480 ms" : "answered throughout, but writes may have waited");
 		assert_has(buf_str(&text),
 			   ours ? "- Writes waited **480 ms**\n" :
 				  "- Time without a writable master: not known, the old master answered all the time, "
@@ -234,7 +234,7 @@ static void a_long_incident_fits_its_page(void **state)
 	apply(&w, &o);
 	write_report(&w, NULL, &text);
 	const char *page = buf_str(&text), *end = strstr(page, "\n## Appendix");
-	assert_has(page, "**Outage:** 30 outages, 17 m 45 s seen in all: ");
+	assert_has(page, "**Outage:** 30 periods, 17 m 45 s in all, from ");
 	assert_has(page, "no master for 50 s");
 	assert_has(page, "**Notes:** a bad switch port, by ann");
 	assert_int_equal(count_before(page, "\n### ", end), 1);

@@ -119,7 +119,8 @@ static void a_restart_of_the_master_is_a_cause(void **state)
 	link_up(&w, OLD);
 	info_master_as(&w, id_at(&w, OLD), "standalone", 77, 5000, "");
 	write_page(&w);
-	expect("**Cause:** 21001 restarted", "no loss seen");
+	expect("**Cause:** 21001 (master): crashed or stopped, and later restarted",
+	       "no loss seen");
 }
 
 static void a_stall_of_the_master_makes_clients_wait(void **state)
@@ -204,6 +205,78 @@ static void servers_that_are_down_are_named(void **state)
 	expect("26003: no answer", " more");
 }
 
+static void all_fall_silent(struct world *w)
+{
+	tick(w, 20000);
+	model_set_interval(w->m, 1000);
+	info_master(w, OLD, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	info_replica(w, NEW, OLD, 5000);
+	info_replica(w, OTHER, OLD, 5000);
+	for (int i = 0; i < 3; i++)
+		tick(w, 1000);
+	for (int port = OLD; port <= OTHER; port++)
+		link_state(w, id_at(w, port), LINK_SILENT, "no reply");
+	for (int i = 0; i < 17; i++)
+		tick(w, 1000);
+}
+
+static void an_outage_that_begins_without_contact_has_two_limits(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	all_fall_silent(&w);
+	link_up(&w, NEW);
+	link_up(&w, OTHER);
+	for (int i = 0; i < 20; i++) {
+		info_orphan(&w, NEW, 5000);
+		info_orphan(&w, OTHER, 5000);
+		tick(&w, 1000);
+	}
+	info_master(&w, NEW, 5000, "");
+	tick(&w, 1000);
+	write_page(&w);
+	expect("**Outage:** between 19 s and 40 s in all", "lost contact");
+	expect("no server answered redoubt for 21 s", "**Cause:** not known");
+}
+
+static void a_crash_limits_the_loss(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	info_master(&w, OLD, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	info_replica(&w, NEW, OLD, 5000);
+	w.now += 500;
+	info_master(&w, OLD, 5100, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	w.now += 300;
+	link_refused(&w, OLD);
+	tick(&w, 5000);
+	infof(&w, id_at(&w, NEW),
+	      INFO_HEAD "role:master\r\nmaster_replid:%040d\r\nmaster_replid2:%040d\r\n"
+			"master_repl_offset:5000\r\nsecond_repl_offset:5001\r\n",
+	      "standalone", NEW, 2, 1);
+	tick(&w, 1000);
+	write_page(&w);
+	expect("at most the last 0.8 s of writes to 21001 can be missing", "not known whether");
+}
+
+static void an_earlier_fault_is_named_but_is_no_cause(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	link_refused(&w, OTHER);
+	tick(&w, 15000);
+	link_refused(&w, OLD);
+	tick(&w, 5000);
+	write_page(&w);
+	expect("**Cause:** 21001 (master): crashed or stopped (10:31:42)\n", "(master), 21003");
+	expect("**Also:** 21003: crashed or stopped (10:31:27)\n", "**Outage:** none");
+}
+
 static void a_logged_cause_names_its_servers(void **state)
 {
 	struct world w = sentinel_world();
@@ -233,6 +306,9 @@ int main(void)
 	    cmocka_unit_test(one_peers_timeout_does_not_prove_that_there_is_no_master),
 	    cmocka_unit_test(a_later_outage_is_not_caused_by_a_finished_switchover),
 	    cmocka_unit_test(servers_that_are_down_are_named),
+	    cmocka_unit_test(an_outage_that_begins_without_contact_has_two_limits),
+	    cmocka_unit_test(a_crash_limits_the_loss),
+	    cmocka_unit_test(an_earlier_fault_is_named_but_is_no_cause),
 	    cmocka_unit_test(a_logged_cause_names_its_servers),
 	};
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -80,7 +80,7 @@ static void a_further_cause_does_not_replace_one_that_lasts(void **state)
 	    &(struct incident_scope){.m = n.w.m, .d = only_deployment(&n.w), .now_ms = n.w.now},
 	    &facts);
 	for (size_t i = 0; i < facts.count; i++)
-		faults += facts.items[i].kind == IF_FAULT;
+		faults += facts.items[i].kind == IF_FAULT || facts.items[i].kind == IF_MASTER_FAULT;
 	assert_int_equal(faults, 2);
 	incident_facts_free(&facts);
 	world_end(&n.w);

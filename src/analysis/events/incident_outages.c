@@ -1,0 +1,141 @@
+/* Turns the observed outages, and the faults of servers, into the facts of incidents. */
+#include "analysis/events/incidents.h"
+
+#include "analysis/health/outages.h"
+#include "analysis/replication/loss_record.h"
+#include "base/number.h"
+#include "base/units.h"
+#include "model/contact.h"
+#include "model/presence.h"
+
+#define POLL_MS       1000
+#define LAST_REPLY_MS 1500 /* before a closed connection */
+
+static void add_outages(const struct incident_scope *s, const struct outages *all,
+			struct incident_facts *out)
+{
+	static const enum fact_kind kinds[] = {
+	    [OUTAGE_PROBE] = IF_REFUSED,
+	    [OUTAGE_NO_ANSWER] = IF_UNREACHABLE,
+	    [OUTAGE_REFUSED] = IF_REFUSED,
+	    [OUTAGE_NO_MASTER] = IF_NO_MASTER,
+	    [OUTAGE_CLUSTER_DOWN] = IF_CLUSTER_DOWN,
+	};
+	char text[OUTAGE_TEXT_BYTES];
+
+	for (size_t i = 0; i < all->count; i++) {
+		const struct outage *o = &all->items[i];
+		struct incident_fact fact = {.kind = kinds[o->kind],
+					     .from_ms = o->from_ms,
+					     .to_ms = o->to_ms,
+					     .is_open = o->is_ongoing || o->may_be_longer};
+
+		if (!fact.is_open && fact.to_ms - fact.from_ms < INCIDENT_SHORTEST_MS)
+			continue;
+		outage_describe(s->m, o, text);
+		incident_fact_add(out, fact, "%s", text);
+		if (!o->is_ongoing)
+			incident_fact_add(
+			    out, (struct incident_fact){.kind = IF_STATE, .from_ms = fact.to_ms},
+			    "the outage is over");
+	}
+}
+
+static bool has_own_outage(const struct outages *all, const struct event *lost)
+{
+	for (size_t i = 0; i < all->count; i++) {
+		const struct outage *o = &all->items[i];
+
+		if (o->group_id == lost->group_id && o->from_ms <= lost->mono_ms + POLL_MS &&
+		    o->to_ms >= lost->mono_ms)
+			return true;
+	}
+	return false;
+}
+
+/* A master that only redoubt has lost may have served its clients. */
+static void add_possible_outage(const struct incident_scope *s, const struct server_fault *f,
+				const struct outages *seen, struct incident_facts *out)
+{
+	struct incident_fact fact = {
+	    .kind = IF_SUSPECTED, .node_id = f->node_id, .from_ms = f->from_ms, .to_ms = f->to_ms};
+	char length[UNITS_BYTES];
+
+	/* A connection that was only closed, as by CLIENT KILL, says nothing about the server. */
+	if (!f->is_silent && f->outcome != OUTCOME_RESTARTED && f->cause == ROOT_NONE)
+		return;
+	if (!f->is_master || f->began_in_gap || f->precedes_start ||
+	    !(f->is_over || node_is_unresponsive(model_node(s->m, f->node_id))) ||
+	    has_own_outage(seen, f->event))
+		return;
+	fact.is_open = !f->is_over;
+	for (size_t i = 0; i < model_failover_count(s->m); i++) {
+		const struct failover_record *r = model_failover_at(s->m, i);
+
+		if (server_fault_id(s->m, r->old_master_id) == f->node_id &&
+		    failover_replaced_ms(r) >= f->from_ms)
+			fact.to_ms = min_i64(fact.to_ms, failover_replaced_ms(r));
+	}
+	if (fact.to_ms - fact.from_ms >= POLL_MS)
+		incident_fact_add(out, fact, "possible: master %s did not answer redoubt for %s",
+				  f->event->addr,
+				  units_duration(fact.to_ms - fact.from_ms, length));
+}
+
+/* If redoubt starts during an outage, it may not even know which servers are the masters. */
+static void add_start_without_master(const struct incident_scope *s,
+				     const struct server_faults *faults, struct incident_facts *out)
+{
+	struct incident_fact fact = {
+	    .kind = IF_SUSPECTED, .is_open = true, .time = TIME_OR_EARLIER};
+	char length[UNITS_BYTES];
+
+	if (faults->count == 0 || !faults->items[0].precedes_start)
+		return;
+	fact.from_ms = faults->items[0].from_ms;
+	for (size_t i = 0; i < s->d->group_count; i++)
+		keep_earliest(&fact.to_ms, s->d->groups[i]->loss.first_ms);
+	if (fact.to_ms - fact.from_ms > LOSS_FIRST_REPLIES_MS)
+		incident_fact_add(out, fact, "no master answered redoubt for %s",
+				  units_duration(fact.to_ms - fact.from_ms, length));
+}
+
+/* A closed connection is seen after the last reply, which dates the outage. Its cause cannot be later. */
+static int64_t fault_start_ms(const struct server_fault *f, const struct incident_facts *all)
+{
+	for (size_t i = 0; f->is_master && i < all->count; i++) {
+		int64_t before_ms = f->from_ms - all->items[i].from_ms;
+
+		if (all->items[i].kind <= IF_UNREACHABLE && before_ms >= 0 &&
+		    before_ms <= LAST_REPLY_MS)
+			return all->items[i].from_ms;
+	}
+	return f->from_ms;
+}
+
+void incident_facts_add_outages(const struct incident_scope *s, const struct server_faults *faults,
+				struct incident_facts *out)
+{
+	char text[SENTENCE_BYTES];
+	struct outages seen;
+
+	outages_by_cause(s->m, s->d, s->since_ms, s->now_ms, &seen);
+	add_outages(s, &seen, out);
+	for (size_t i = 0; i < faults->count; i++) {
+		const struct server_fault *f = &faults->items[i];
+		struct incident_fact fact = {.kind = f->is_master ? IF_MASTER_FAULT : IF_FAULT,
+					     .node_id = f->node_id,
+					     .from_ms = fault_start_ms(f, out),
+					     .has_survived = f->outcome == OUTCOME_SURVIVED};
+
+		if (f->began_in_gap)
+			fact.time = TIME_OR_LATER;
+		else if (f->precedes_start || contact_gap_start(s->d, f->from_ms - POLL_MS) != 0)
+			fact.time = TIME_OR_EARLIER;
+		server_fault_describe(s->m, f, text);
+		incident_fact_add(out, fact, "%s", text);
+		add_possible_outage(s, f, &seen, out);
+	}
+	add_start_without_master(s, faults, out);
+	outages_free(&seen);
+}
