@@ -417,7 +417,9 @@ static void stored_events_equal_played_ones_in_a_damaged_or_cut_file(void **stat
 	record_notes(2);
 	read_recording(&file);
 	assert_same_as_played(&file, file.len);
-	for (size_t at = file.len / 12; at < file.len; at += file.len / 12) {
+	for (size_t part = 1; part < 12; part++) {
+		size_t at = part * file.len / 12;
+
 		assert_same_as_played(&file, at);
 		file.data[at] ^= 1;
 		assert_same_as_played(&file, file.len);
