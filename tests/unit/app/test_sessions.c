@@ -378,8 +378,9 @@ static char *replay_bytes(struct buf *file, size_t len, int format)
 	snprintf(path, sizeof(path), "%s/copy.rec", rig.directory);
 	FILE *copy = fopen(path, "wb");
 
-	file->data[RECORDING_HEAD_BYTES - 4] = (char)format;
-	assert_int_equal(fwrite(file->data, 1, len, copy), len);
+	assert_int_equal(fwrite(buf_str(file), 1, len, copy), len);
+	fseek(copy, RECORDING_HEAD_BYTES - 4, SEEK_SET);
+	fputc(format, copy);
 	fclose(copy);
 	p = rig_spawn("--replay ~/copy.rec --events");
 	rig_wait(p);
