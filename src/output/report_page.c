@@ -98,8 +98,9 @@ static bool leads_to_outage(const struct choice *c, const struct incident_fact *
 	bool is_older = f->time == TIME_OR_EARLIER && !c->r->o->logs;
 	int64_t from_ms = is_older ? c->in->from_ms : f->from_ms - POLL_SLACK_MS;
 
-	if (!has_any(c, IF_NO_MASTER, IF_REFUSED) && !has_any(c, IF_REQUEST, IF_REQUEST))
-		return has_fact(c, IF_PROMOTION, IF_PROMOTION, from_ms, f->to_ms + LOGGED_MS);
+	if (!has_any(c, IF_NO_MASTER, IF_REFUSED) && !has_any(c, IF_REQUEST, IF_REQUEST) &&
+	    has_fact(c, IF_PROMOTION, IF_PROMOTION, from_ms, f->to_ms + LOGGED_MS))
+		return true;
 	bool may_be_late = c->r->o->logs && !has_any(c, IF_MASTER_FAULT, IF_MASTER_FAULT);
 
 	return has_fact(c, IF_NO_MASTER, c->r->o->logs ? IF_REFUSED : IF_SUSPECTED, from_ms,
@@ -488,8 +489,7 @@ static bool is_found_at_start(const struct choice *c, const struct item *i)
 
 	if (i->fact->time == TIME_OR_EARLIER)
 		return true;
-	if (c->r->o->logs || i->row == ROW_NOTES ||
-	    llabs(i->at_ms - d->complete_ms) > FIRST_POLL_MS)
+	if (c->r->o->logs || i->row == ROW_NOTES || i->at_ms - d->complete_ms > FIRST_POLL_MS)
 		return false;
 	for (const struct incident_fact *f = c->facts; f < c->end && f->kind <= IF_REFUSED; f++)
 		if (f->is_open && f->from_ms - d->complete_ms <= FIRST_POLL_MS &&
