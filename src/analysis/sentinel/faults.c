@@ -242,10 +242,11 @@ static size_t sentinels_with_ids(const struct model *m, const struct group *g,
 				 const struct node *out[static IDS_COMPARED_MAX])
 {
 	size_t count = g->view_count < IDS_COMPARED_MAX ? g->view_count : IDS_COMPARED_MAX;
+	bool has_sides = group_has_sides(m, g);
 	for (size_t i = 0; i < count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
-		bool is_known =
-		    n != NULL && n->sentinel_id[0] != '\0' && !node_is_on_separate_side(m, g, n);
+		bool is_separate = has_sides && node_is_on_separate_side(m, g, n);
+		bool is_known = n != NULL && n->sentinel_id[0] != '\0' && !is_separate;
 		out[i] = is_known && group_view_answers(m, &g->views[i]) ? n : NULL;
 	}
 	return count;

@@ -93,15 +93,19 @@ static bool is_outside_stream(const struct model *m, const struct node *n)
 static bool has_no_source(const struct model *m, const struct node *n)
 {
 	const struct info_facts *f = &n->info;
-	const struct node *upstream = upstream_of(m, n);
 	bool is_unlinked = f->master_link_up == 0 && f->sync_in_progress != 1;
+	bool is_quiet = f->master_link_up == 1 && f->master_last_io_s > QUIET_S;
+
+	if (!is_unlinked && !is_quiet)
+		return false;
+	const struct node *upstream = upstream_of(m, n);
 
 	if (!upstream)
 		return is_unlinked && (info_is_parked(f) || node_is_at(m, n, &f->master));
 	if (!node_is_unresponsive(upstream))
 		return false;
-	if (f->master_link_up != 1 || f->master_last_io_s <= QUIET_S)
-		return is_unlinked;
+	if (is_unlinked)
+		return true;
 	/* The link to a lost host stays up until repl-timeout, but the pings end. */
 	return f->master_last_io_s > PING_OVERDUE_S || answer_is_off(upstream) ||
 	       is_outside_stream(m, n);

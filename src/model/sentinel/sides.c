@@ -25,7 +25,7 @@ bool group_has_sides(const struct model *m, const struct group *g)
 	const struct sentinel_view *best = group_best_view(g);
 
 	for (size_t i = 0; i < g->view_count; i++)
-		if (!is_same_side(m, g, best, &g->views[i]))
+		if (&g->views[i] != best && !is_same_side(m, g, best, &g->views[i]))
 			return true;
 	return false;
 }
