@@ -62,11 +62,13 @@ void lag_cells_find_worst(const struct view_context *c, const struct group *g,
 		if (node_role(c->model, n) != ROLE_REPLICA ||
 		    (n->link.state != LINK_SILENT && node_is_down(c->model, n)))
 			continue;
-		lag_shown(c->model, n, c->now_ms, &lag);
+		lag_shown_without_trend(c->model, n, &lag);
 		const struct lag_cells own = lag_cells_of(c, n, &lag);
 
-		if (lag_cells_rank(&own) > lag_cells_rank(worst))
-			*worst = own;
+		if (lag_cells_rank(&own) <= lag_cells_rank(worst))
+			continue;
+		lag_shown(c->model, n, c->now_ms, &lag);
+		*worst = lag_cells_of(c, n, &lag);
 	}
 }
 

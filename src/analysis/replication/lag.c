@@ -317,13 +317,18 @@ const char *lag_qualifier(const struct lag *lag)
 	return lag->basis == LAG_UPPER_BOUND && lag->bytes > 0 ? "up to " : "";
 }
 
+void lag_shown_without_trend(const struct model *m, const struct node *replica, struct lag *out)
+{
+	lag_without_trend(m, replica, out);
+	drop_outdated(replica, out);
+	compare_with_peers(m, replica, out);
+	add_relayed(m, replica, out);
+}
+
 int64_t lag_bytes_of(const struct model *m, const struct node *replica)
 {
 	struct lag lag;
-	lag_without_trend(m, replica, &lag);
-	drop_outdated(replica, &lag);
-	compare_with_peers(m, replica, &lag);
-	add_relayed(m, replica, &lag);
+	lag_shown_without_trend(m, replica, &lag);
 	return lag.bytes;
 }
 

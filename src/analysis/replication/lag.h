@@ -47,6 +47,7 @@ void lag_without_trend(const struct model *m, const struct node *replica, struct
 /* The lag that every screen shows. While the master is down, it is the distance to the highest offset that the master
  * or any of its replicas reported. Outdated values are FACT_UNKNOWN. */
 void lag_shown(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out);
+void lag_shown_without_trend(const struct model *m, const struct node *replica, struct lag *out);
 /* Returns "up to " if the bytes are only unacknowledged, else "". */
 const char *lag_qualifier(const struct lag *lag);
 /* Only the bytes of lag_shown; cheaper. */
