@@ -140,6 +140,7 @@ static void newer_keys_yield(void **state)
 	takes(&m, "failover", "e", 3);
 	takes(&m, "up", "i", 2);
 	takes(&m, "zoom", "x", 1);
+	takes(&m, "ckquorum", "C K", 5);
 	keymap_yield(&m);
 	checked(&m, 0, "");
 	assert_int_equal(keymap_command(&m, 'e', false), CMD_FAILOVER);
@@ -148,6 +149,8 @@ static void newer_keys_yield(void **state)
 	assert_int_equal(keymap_command(&m, 'i', false), CMD_UP);
 	assert_string_equal(keymap_hint(&m, CMD_INFO, hint), ":info");
 	assert_int_equal(keymap_command(&m, 'x', false), CMD_ZOOM);
+	assert_int_equal(keymap_command(&m, 'C', false), CMD_CKQUORUM);
+	assert_string_equal(keymap_hint(&m, CMD_CLI, hint), ":cli");
 	takes(&m, "all-events", "e", 4);
 	keymap_yield(&m);
 	checked(&m, 4, "all-events: e is a key of failover: give that another one");
