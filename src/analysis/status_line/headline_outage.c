@@ -2,6 +2,7 @@
 #include "analysis/status_line/headline_private.h"
 
 #include "analysis/load/slow.h"
+#include "analysis/plan/plan.h"
 
 void headline_describe_blocker(const struct headline_ctx *t, const struct readiness_reason *why,
 			       char out[static SENTENCE_BYTES])
@@ -21,6 +22,21 @@ void headline_describe_blocker(const struct headline_ctx *t, const struct readin
 void headline_set_countdown(struct headline_ctx *t, const struct group *g)
 {
 	t->about.expected = headline_failover(t, g)->expected;
+}
+
+/* Returns the replica that the plan promotes if the master stays down; 0 if another step is due. */
+static uint32_t planned_successor(const struct headline_ctx *t)
+{
+	const struct recovery_plan *plan = recovery_plan_of(t->m, t->d, t->now_ms);
+	struct plan_step step;
+
+	if (!plan_step_for(plan, &t->about, &step))
+		return 0;
+	if (step.kind == PLAN_PROMOTE)
+		return step.servers[0].node_id;
+	const struct node *fallback = model_node(t->m, step.servers[0].fallback_id);
+
+	return step.form == STEP_START_MASTER && node_says_replica(fallback) ? fallback->id : 0;
 }
 
 /* Reports a master that is down, with what becomes of its automatic failover. */
@@ -51,7 +67,8 @@ static bool report_down(struct headline_ctx *t)
 		return headline_choose(t, LINE_MAY_FAIL_OVER);
 	case FAILOVER_MANUAL:
 		t->about.expected = expectation_after(ACTOR_SERVER, failover->due_ms, 0);
-		if (failover->awaits_restart)
+		t->about.other_id = failover->awaits_restart ? planned_successor(t) : 0;
+		if (t->about.other_id != 0)
 			return headline_choose(t, LINE_MAY_RESTART);
 		break;
 	case FAILOVER_MANAGED:

@@ -1,6 +1,7 @@
 /* Tests the advice beside a relative. tests/scenarios/rules follows whole plans. */
 #include "analysis/health/health.h"
 #include "analysis/plan/plan_text.h"
+#include "analysis/status_line/headline.h"
 #include "model/probe/probe.h"
 #include "tests/unit/helpers/actions.h"
 #include "tests/unit/helpers/outage_follower.h"
@@ -201,6 +202,56 @@ static void separate_frees_the_promotion(void **state)
 	}
 }
 
+/* Stops db1, and returns its status line while that has a countdown to a promotion. */
+static const char *early_outage_line(struct outage *o)
+{
+	static char text[4 * SENTENCE_BYTES];
+	struct headline h;
+	struct verdict v;
+
+	outage_fail(o, 0, IS_STOPPED);
+	outage_run(o, 4);
+	const struct deployment *d = model_deployment(o->w.m, outage_node(o, 0)->deployment_id);
+
+	health_deployment(o->w.m, d, o->w.now, &v);
+	headline_of(o->w.m, d, &v, o->w.now, &h);
+	headline_join(&h, true, text, sizeof(text));
+	assert_has(text, "NO MASTER");
+	return text;
+}
+
+static void the_countdown_promotes_nothing_beside_a_relative(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	stage_clone(&o, 3);
+	outage_watch_targets(&o, FIRST_TWO | LAST_TWO);
+	write_to(&o, LAST_TWO & FIRST_TWO, 3);
+	assert_lacks(early_outage_line(&o), "promote");
+	world_end(&o.w);
+}
+
+static void the_countdown_passes_over_a_replica_that_keeps_restarting(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	outage_init(&o, KIND_REPLICATION, 3, PERSISTS_SNAPSHOTS);
+	outage_write(&o, 0, 1000);
+	outage_run(&o, 100);
+	outage_watch(&o);
+	for (int restarts = 0; restarts < 3; restarts++) {
+		outage_run(&o, 3);
+		outage_fail(&o, 1, IS_STOPPED);
+		outage_run(&o, 2);
+		outage_start(&o, 1, 0);
+	}
+	outage_run(&o, 5);
+	assert_has(early_outage_line(&o), "if it stays down, promote 127.0.0.1:7003");
+	world_end(&o.w);
+}
+
 static void the_fence_needs_an_answer_unless_all_replicas_respond(void **state)
 {
 	struct outage o;
@@ -268,6 +319,8 @@ int main(void)
 	    cmocka_unit_test(the_probe_of_another_redoubt_is_no_client),
 	    cmocka_unit_test(demote_works_on_either_master),
 	    cmocka_unit_test(separate_frees_the_promotion),
+	    cmocka_unit_test(the_countdown_promotes_nothing_beside_a_relative),
+	    cmocka_unit_test(the_countdown_passes_over_a_replica_that_keeps_restarting),
 	    cmocka_unit_test(the_fence_needs_an_answer_unless_all_replicas_respond),
 	    cmocka_unit_test(a_failover_is_not_aborted_beside_a_relative),
 	};
