@@ -461,7 +461,7 @@ void apply_answer(struct model *m, const struct observation *obs, struct node *n
 	n->has_reported_watchers |= obs->question == ASK_SENTINEL_WATCHERS;
 	if (obs->question == ASK_SENTINEL_WATCHERS && obs->answer == ANSWER_REFUSED && is_lasting(obs->error)) {
 		n->watchers = FACT_UNKNOWN;
-		m->changed |= TOPIC_NODES; /* the poller reconsiders its subscription */
+		m->changed |= TOPIC_HEALTH; /* see deployment_manager */
 	}
 	denials_answer(n, obs);
 	if (obs->question == ASK_CONFIG)

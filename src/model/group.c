@@ -383,7 +383,7 @@ static bool stands_alone(const struct model *m, const struct deployment *d, cons
 	    (n->id == g->led_by && info_loads_files(&n->info)) || m->listener->was_replaced_by(m, n, &successor))
 		return false;
 	/* A failover manager allows one master. */
-	if (deployment_manager(m, d) != NULL)
+	if (deployment_has_manager_tool(m, d))
 		return false;
 	if (m->now_ms - n->role_ms >= ALONE_AFTER_MS)
 		return true;

@@ -484,6 +484,18 @@ as_user "$(user_of "$(acl_line watch replication)")"
 same_as_default "replication, to watch" "$M"
 check "replication: nothing that was asked for was refused" acl_log_is_empty "$M" "$R1"
 NAME=$(jq -r '.deployments[0].masters[0].name' "$JSON")
+# Any other redoubt would count a subscription to the Sentinels' channel as a Sentinel, and refuse a switchover.
+has_subscriber() { [ "$(info_field "$1" stats pubsub_channels)" = 1 ]; }
+apply_without '+pubsub|numsub' "$(acl_line watch replication)" "$M" "$R1"
+for port in "$M" "$R1"; do
+	cli "$port" subscribe news >/dev/null 2>&1 &
+	wait_check 10 "an application subscribes at $port" has_subscriber "$port"
+done
+snapshot "$M"
+check "+pubsub|numsub is missing: redoubt does not subscribe on a suspicion" \
+	grep -q '^calls=1,' <<<"$(info_field "$R1" commandstats cmdstat_subscribe)"
+apply_acl "$(acl_line watch replication)" "$M" "$R1"
+reset_acl_log "$M" "$R1"
 operator_screen "$M"
 check "+failover is missing: watched" wait_node '[0-9]+' replica
 screen_keys 2 b g

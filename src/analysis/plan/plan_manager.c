@@ -32,8 +32,7 @@ struct draft *manager_check_before(const struct chain *c, enum plan_form form, c
 	if (!deployment_manager(p->m, p->d) || !find_check(form, &check_form))
 		return NULL;
 	/* Sentinels start no server. */
-	if (check_form == STEP_MANAGER_STARTS && !deployment_named_manager(p->m, p->d) &&
-	    !p->d->has_pacemaker)
+	if (check_form == STEP_MANAGER_STARTS && !deployment_has_manager_tool(p->m, p->d))
 		return NULL;
 	for (size_t i = 0; i < p->count; i++)
 		if (p->drafts[i]->checks_manager &&

@@ -20,7 +20,6 @@
 #include "io/net/resolver.h"
 #include "io/redis/parse.h"
 #include "analysis/cluster/open_slots.h"
-#include "model/failover/manager.h"
 #include "model/server_timing.h"
 
 unsigned watch_give(struct watch *w, const struct observation *obs)
@@ -294,12 +293,15 @@ static bool awaits_borrowed_login(const struct watch *w, const struct entry *e, 
 	return !e->events && !link_is_up(e->link) && c && credentials_can_borrow(c, CREDENTIAL_SENTINEL);
 }
 
-/* Messages of every Sentinel; hellos on data nodes that lead to Sentinels not known yet. */
+/*
+ * Messages of every Sentinel; hellos on data nodes that lead to Sentinels not known yet. Never on a
+ * suspicion, because every other redoubt would count that subscription as a Sentinel.
+ */
 static bool wants_events(const struct watch *w, const struct entry *e, const struct node *n)
 {
 	if (n->is_sentinel)
 		return w->config.subscribe && !awaits_borrowed_login(w, e, n);
-	return node_may_have_sentinels(n) && n->link.state == LINK_UP &&
+	return n->watchers > 0 && n->link.state == LINK_UP &&
 	       (watch_is_plain(e) || sentinels_may_have_rivals(w->config.model, n, e->listened));
 }
 

@@ -33,15 +33,14 @@ static bool refuses_subscription(const struct node *n)
 					      n->event_link.error == ERROR_UNKNOWN_COMMAND);
 }
 
-bool node_may_have_sentinels(const struct node *n)
+/* Sentinels subscribe on the master and on its replicas, which few applications do. */
+static bool suggests_sentinels(const struct model *m, const struct node *n)
 {
-	if (n->watchers != FACT_UNKNOWN)
-		return n->watchers > 0;
-	/*
-	 * Sentinels subscribe on every replica too, which applications rarely do. The doubt stays,
-	 * because a failover closes those subscriptions.
-	 */
-	return refuses_subscription(n) || (n->info.role == ROLE_REPLICA && n->info.channels > 0);
+	const struct node *master = model_node(m, n->upstream_id);
+
+	if (n->watchers != FACT_UNKNOWN || n->info.role != ROLE_REPLICA || n->info.channels <= 0)
+		return false;
+	return !master || master->info_at_ms == 0 || master->info.channels > 0;
 }
 
 /* Returns a name for Sentinels whose addresses redoubt may not read, or NULL. */
@@ -52,8 +51,10 @@ static const char *hidden_sentinels(const struct model *m, const struct deployme
 	FOR_EACH_NODE(n, m, d->id) {
 		if (n->is_sentinel)
 			return NULL;
-		if (refuses_subscription(n) && node_may_have_sentinels(n))
-			name = n->watchers > 0 ? "Sentinel" : "a suspected Sentinel";
+		if (n->watchers > 0 && refuses_subscription(n))
+			name = "Sentinel";
+		else if (!name && suggests_sentinels(m, n))
+			name = "a suspected Sentinel";
 	}
 	return name;
 }
@@ -62,16 +63,21 @@ static const char *named_or_recognised(const struct model *m, const struct deplo
 {
 	const char *name = deployment_named_manager(m, d);
 
-	if (name || d->has_pacemaker)
-		return name ? name : "Pacemaker";
-	return d->kind == KIND_REPLICATION ? hidden_sentinels(m, d) : NULL;
+	return !name && d->has_pacemaker ? "Pacemaker" : name;
 }
 
 const char *deployment_manager(const struct model *m, const struct deployment *d)
 {
 	const char *name = d ? named_or_recognised(m, d) : NULL;
 
+	if (!name && d && d->kind == KIND_REPLICATION)
+		name = hidden_sentinels(m, d);
 	return name && !deployment_provider(m, d) ? name : NULL;
+}
+
+bool deployment_has_manager_tool(const struct model *m, const struct deployment *d)
+{
+	return named_or_recognised(m, d) && !deployment_provider(m, d);
 }
 
 const char *group_manager(const struct model *m, const struct group *g)

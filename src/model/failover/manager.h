@@ -18,8 +18,8 @@ const char *deployment_named_manager(const struct model *m, const struct deploym
 /* Return the manager's name, or NULL if none is known. d and g may be NULL. */
 const char *deployment_manager(const struct model *m, const struct deployment *d);
 const char *group_manager(const struct model *m, const struct group *g);
-/* True if clients subscribe to the Sentinels' channel on n, or to any if n refuses to say which. */
-bool node_may_have_sentinels(const struct node *n);
+/* True if d has a manager other than hidden Sentinels. */
+bool deployment_has_manager_tool(const struct model *m, const struct deployment *d);
 
 /*
  * True if INFO f is from a replica that Pacemaker holds without a master. Its resource agent then

@@ -278,33 +278,47 @@ static void refuse_subscription(struct world *w, int port)
 	apply(w, &obs);
 }
 
-static void unreadable_channel_makes_sentinels_a_manager(void **state)
+/* The master has died. Its replica has a subscriber, and refuses to say on which channel. */
+static struct world subscribed_world(int master_channels)
 {
 	struct world w = dead_world();
 	struct observation count = observe(&w, ASK_SENTINEL_WATCHERS, id_at(&w, NEW));
 
-	(void)state;
+	node_get(w.m, id_at(&w, OLD))->info.channels = master_channels;
 	count.answer = ANSWER_REFUSED;
 	count.error = ERROR_NOPERM;
 	apply(&w, &count);
-	assert_false(node_may_have_sentinels(node_at(&w, NEW)));
 	assert_null(deployment_manager(w.m, only_deployment(&w)));
-
 	info_replica_as(&w, id_at(&w, NEW), "standalone", NEW, HOST, OLD, 5100,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:2\r\n"
 			"pubsub_channels:1\r\n");
-	assert_true(node_may_have_sentinels(node_at(&w, NEW)));
-	refuse_subscription(&w, NEW);
 	tick(&w, 1);
-	struct run r = open_dialog(w, true, FAILOVER_ANY);
+	return w;
+}
 
+static void unreadable_channel_makes_sentinels_a_manager(void **state)
+{
+	struct run r = open_dialog(subscribed_world(1), true, FAILOVER_ANY);
+	struct observation count = observe(&r.w, ASK_SENTINEL_WATCHERS, id_at(&r.w, NEW));
+
+	(void)state;
 	assert_advice(&r, "CHECK FIRST: a suspected Sentinel may be about to promote");
-	count.answer = ANSWER_OK;
-	count.error = ERROR_NONE;
 	count.u.watchers = 3;
 	apply(&r.w, &count);
+	refuse_subscription(&r.w, NEW);
 	assert_string_equal(deployment_manager(r.w.m, only_deployment(&r.w)), "Sentinel");
+	assert_false(deployment_has_manager_tool(r.w.m, only_deployment(&r.w)));
 	finish(&r);
+}
+
+static void subscribers_of_replicas_alone_are_no_sentinels(void **state)
+{
+	struct world w = subscribed_world(0);
+
+	(void)state;
+	refuse_subscription(&w, NEW);
+	assert_null(deployment_manager(w.m, only_deployment(&w)));
+	world_end(&w);
 }
 
 int main(void)
@@ -323,6 +337,7 @@ int main(void)
 	    cmocka_unit_test(virtual_ip_is_a_warning_and_no_longer_the_route),
 	    cmocka_unit_test(dead_master_is_not_reached_through_an_address_that_has_moved),
 	    cmocka_unit_test(unreadable_channel_makes_sentinels_a_manager),
+	    cmocka_unit_test(subscribers_of_replicas_alone_are_no_sentinels),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
