@@ -28,10 +28,16 @@ void switchover_abort(struct action *a, int64_t now_ms, const char *fmt, ...)
 	text_vformat(r->why, sizeof(r->why), fmt, ap);
 	va_end(ap);
 	r->rollback.started_ms = now_ms;
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "rolling the switchover back");
 	if (a->switchover->demotion.was_sent)
 		enter(a, ROLLBACK_CANCEL_DEMOTION, now_ms);
 	else /* without a pause of our own, CLIENT UNPAUSE could end somebody else's */
 		enter(a, r->renewed_ms != 0 ? ROLLBACK_UNPAUSE : ROLLBACK_DONE, now_ms);
+}
+
+bool rollback_has_begun(const struct action *a)
+{
+	return a->switchover && a->switchover->steps->rollback.phase != ROLLBACK_NONE;
 }
 
 static bool is_running(const struct rollback *b)

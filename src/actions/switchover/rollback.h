@@ -22,6 +22,8 @@ struct rollback {
 /* Aborts the switchover and starts the rollback. The reason is reported when the action ends. */
 void switchover_abort(struct action *a, int64_t now_ms, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
+/* True once the action is a switchover that has been aborted. */
+bool rollback_has_begun(const struct action *a);
 /* Writes the next command of the rollback. Returns false if none is due. */
 bool rollback_next(struct action *a, int64_t now_ms, struct action_command *out);
 /* Returns false if the command with this index is not part of the rollback. */

@@ -317,14 +317,13 @@ static void wait_for_cleanup(struct action *a, const struct model *m, int64_t no
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 
-	if ((!sentinel_switchover_is_restored(s) && now_ms - s->run.since_ms <= CLEANUP_MS) ||
-	    (s->run.why[0] == '\0' &&
-	     (client_impact_waits(a, now_ms) || waits_for_links(a, now_ms))))
-		return;
-	if (s->run.why[0] == '\0')
-		steps_done(&s->run, SWITCH_DONE, now_ms);
-	else
+	if (!sentinel_switchover_is_restored(s) && now_ms - s->run.since_ms <= CLEANUP_MS)
+		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
+			 "waiting up to %d s to restore the changed settings", CLEANUP_MS / 1000);
+	else if (s->run.why[0] != '\0')
 		end_aborted(a, m);
+	else if (!client_impact_waits(a, now_ms) && !waits_for_links(a, now_ms))
+		steps_done(&s->run, SWITCH_DONE, now_ms);
 }
 
 /*

@@ -5,6 +5,7 @@
 
 #include "actions/failover/failover.h"
 #include "actions/failover/mode_table.h"
+#include "actions/switchover/rollback.h"
 #include "analysis/maintenance/host.h"
 #include "app/cli/run_find.h"
 #include "app/net/ambiguity.h"
@@ -201,7 +202,7 @@ const char *run_wait_text(const struct run *r, const struct action *a,
 
 	/* In the other phases, the dialog's text is precise. */
 	if (a->kind == &action_failover && !a->suspended && !action_is_held(a) &&
-	    !switchover_is_preparing(a))
+	    !switchover_is_preparing(a) && !rollback_has_begun(a))
 		failover_summarize(a, r->app->model, clock_mono_ms(), &summary);
 	for (size_t i = 0; i < summary.step_count; i++) {
 		if (summary.steps[i].is_done)
