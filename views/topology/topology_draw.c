@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "base/wrap.h"
+#include "views/nodes/node_cells.h"
 #include "views/topology/server_table.h"
 #include "analysis/reach/access.h"
 #include "analysis/state/server_state.h"
@@ -258,9 +259,29 @@ static void draw_titles(const struct server_table *s, const struct pane *p, cons
 	}
 }
 
+/* Names the order unless a column's title does. In the frame, the pane's title covers the first. */
+static void write_order(struct topology *t, const struct view_context *c, const struct pane *p)
+{
+	int frame = view_is_framed(p->height, p->width);
+	bool is_name = t->order == COLUMN_ADDRESS;
+	struct server_table s;
+
+	server_table_lay_out(&s, t, c, p->width - 2 * frame);
+	if (is_name ? has_title_row(t, c, p->height - 2 * frame)
+		    : s.table.sorted && s.table.width[s.table.sorted - s.columns] > 0)
+		return;
+	text_format(t->caption, sizeof(t->caption), "by %s %s", is_name ? "name" : node_column_names[t->order],
+		    glyph_text(p->screen, table_order_descends(t) ? GLYPH_MORE_DOWN : GLYPH_MORE_UP));
+}
+
 void topology_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
 	struct topology *t = topology_of(v);
+
+	if (!t->is_list) /* the list writes its own caption */
+		t->caption[0] = '\0';
+	if (!t->is_list && v->is_sorted)
+		write_order(t, c, p);
 	const struct pane in = view_frame(v, p, t->caption, focused);
 	bool titled = has_title_row(t, c, in.height);
 	const struct pane rows = pane_sub(&in, titled, 0, in.height - titled, in.width);

@@ -285,6 +285,27 @@ static void a_sorted_table_keeps_the_master_under_the_cursor(void **state)
 	model_free(w.m);
 }
 
+static void an_order_without_a_visible_title_is_named(void **state)
+{
+	static const char *const shown[][2] = {
+	    {"clients", "Fleet  by clients"}, {"name", "Fleet  by name"}, {"ops", "Fleet ─"}};
+	struct world w = plain_world(3);
+	const struct view_context c = context(&w);
+	struct view *v = fleet_new(&c);
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(shown) / sizeof(shown[0]); i++) {
+		assert_true(v->ops->sort(v, shown[i][0]));
+		view_rebuild(v, &c);
+		char *text = draw_view(v, &c, 19, 80, false);
+
+		assert_has(text, shown[i][1]);
+		free(text);
+	}
+	view_free(v);
+	model_free(w.m);
+}
+
 static void a_master_is_found_from_another_deployment(void **state)
 {
 	struct world w = shown_set();
@@ -339,6 +360,7 @@ int main(void)
 	    cmocka_unit_test(test_every_size),      cmocka_unit_test(test_worst_first),
 	    cmocka_unit_test(a_large_cluster_folds_except_for_its_faults),
 cmocka_unit_test(a_sorted_table_keeps_the_master_under_the_cursor),
+	    cmocka_unit_test(an_order_without_a_visible_title_is_named),
 cmocka_unit_test(a_master_is_found_from_another_deployment), cmocka_unit_test(test_selection_stays),
 	    cmocka_unit_test(test_sort_and_filter), cmocka_unit_test(test_settings_are_marked),
 	    cmocka_unit_test(test_kinds),
