@@ -114,6 +114,7 @@ struct alignment {
 	struct server_logs *logs;
 	struct log_entry *previous[LOG_WRITERS_MAX];
 	int16_t ahead_ms[LOG_WRITERS_MAX]; /* the correction in this incident */
+	bool has_cycle;                    /* two clocks have pushed each other to the limit */
 	struct mark *marks;
 	struct sample *samples;
 	size_t mark_count, mark_cap, sample_count, sample_cap;
@@ -423,10 +424,13 @@ static bool put_after(struct alignment *al, const struct mark *cause, const stru
 	const struct log_entry *end = al->logs->entries + al->logs->count;
 	int64_t early_ms = time_of(al, cause) - time_of(al, effect);
 
-	if (cause->server == effect->server || early_ms < 0 ||
-	    al->ahead_ms[effect->server] + early_ms > LOG_SKEW_MS ||
+	if (cause->server == effect->server || early_ms < 0 || early_ms > LOG_SKEW_MS ||
 	    (early_ms == 0 && effect->entry->rank > cause->entry->rank))
 		return false;
+	if (al->ahead_ms[effect->server] + early_ms > LOG_SKEW_MS) {
+		al->has_cycle |= al->ahead_ms[cause->server] > 0;
+		return false;
+	}
 	al->ahead_ms[effect->server] = (int16_t)(al->ahead_ms[effect->server] + early_ms);
 	for (struct log_entry *e = effect->entry; e < end && e->at_ms == effect->at_ms; e++)
 		if (e->writer == effect->server)
@@ -454,6 +458,7 @@ static void order_incident(struct alignment *al)
 {
 	bool has_moved = true;
 
+	al->has_cycle = false;
 	memset(al->ahead_ms, 0, al->logs->writer_count * sizeof(al->ahead_ms[0]));
 	for (int pass = 0; has_moved && pass < PASSES_MAX; pass++) {
 		const struct mark *m = al->marks;
@@ -467,6 +472,9 @@ static void order_incident(struct alignment *al)
 				has_moved |= order_event(al, m + i, m + end);
 		}
 	}
+	/* No difference of clocks explains that. Two events, as around a restart, were taken for one. */
+	if (al->has_cycle)
+		memset(al->ahead_ms, 0, al->logs->writer_count * sizeof(al->ahead_ms[0]));
 }
 
 void log_clocks_order(struct server_logs *logs)
