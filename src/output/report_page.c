@@ -85,6 +85,10 @@ static bool did_harm(const struct choice *c, const struct incident_fact *request
 {
 	int64_t before_ms = request->from_ms - POLL_SLACK_MS;
 
+	/* A replica that has crashed lacks writes because of that, and logs may show no outage. */
+	for (const struct incident_fact *f = c->facts; c->r->o->logs && f < c->end; f++)
+		if (f->kind == IF_FAULT && f->node_id == request->node_id && f->from_ms < before_ms)
+			return false;
 	return !has_fact(c, IF_NO_MASTER, IF_REFUSED, request->from_ms, before_ms) &&
 	       !has_fact(c, IF_MASTER_FAULT, IF_MASTER_FAULT, before_ms - SAME_FAULT_MS,
 			 request->to_ms + SAME_FAULT_MS) &&
@@ -102,9 +106,12 @@ static bool leads_to_outage(const struct choice *c, const struct incident_fact *
 	    has_fact(c, IF_PROMOTION, IF_PROMOTION, from_ms, f->to_ms + LOGGED_MS))
 		return true;
 	bool may_be_late = c->r->o->logs && !has_any(c, IF_MASTER_FAULT, IF_MASTER_FAULT);
+	int64_t to_ms = f->to_ms + (may_be_late ? LOGGED_MS : NOTICED_MS);
 
-	return has_fact(c, IF_NO_MASTER, c->r->o->logs ? IF_REFUSED : IF_SUSPECTED, from_ms,
-			f->to_ms + (may_be_late ? LOGGED_MS : NOTICED_MS));
+	/* A master that refuses writes gives its own reason. */
+	return has_fact(c, IF_NO_MASTER, f->is_lost_server ? IF_CLUSTER_DOWN : IF_REFUSED, from_ms,
+			to_ms) ||
+	       (!c->r->o->logs && has_fact(c, IF_SUSPECTED, IF_SUSPECTED, from_ms, to_ms));
 }
 
 static bool is_period(const struct incident_fact *f)
@@ -238,7 +245,7 @@ static void add_milestones(struct choice *c)
 	for (size_t i = 0; i < event_log_count(log); i++) {
 		const struct event *e = event_log_at(log, i);
 
-		if (e->deployment_id != c->r->d->id || !is_milestone[e->kind] ||
+		if (e->deployment_id != c->r->d->id || !is_milestone[e->kind] || e->servers > 1 ||
 		    e->mono_ms < c->in->from_ms || e->mono_ms >= c->in->until_ms ||
 		    e->mono_ms > c->in->to_ms + SAME_FAULT_MS)
 			continue;
@@ -407,7 +414,8 @@ static const char *missing_text(const struct choice *c, enum page_row row)
 			   : "no loss seen";
 	/* Logs do not show that a master was unreachable, only that it took part. */
 	if (row == ROW_CAUSE && is_harmless_change(c) && is_logged && !has_any(c, IF_KEPT, IF_KEPT))
-		return "not known; the failover was requested, and no failure is logged";
+		return "not known; the failover was requested, and no failure of the master is "
+		       "logged";
 	if (row == ROW_CAUSE && is_harmless_change(c))
 		return "none: a planned change, with no sign of failed or lost writes";
 	return row == ROW_ACTION && !is_logged ? "none seen" : "not known";
@@ -425,15 +433,32 @@ static int by_start(const void *a, const void *b)
 		       ((const struct incident_fact *)b)->from_ms);
 }
 
-/* Adds up the outages up to the kind `last`. Those of several shards or causes can overlap. */
-static struct total total_of(const struct choice *c, enum fact_kind last)
+/* A master that was only silent for a while may have served the clients on its side of a partition. */
+static bool is_proven(const struct choice *c, const struct incident_fact *outage)
+{
+	for (const struct incident_fact *f = c->facts; f < c->end; f++)
+		if (outage->kind == IF_UNREACHABLE && f->kind == IF_MASTER_FAULT &&
+		    f->has_survived && f->from_ms <= outage->to_ms &&
+		    f->to_ms + POLL_SLACK_MS >= outage->from_ms)
+			return false;
+	return outage->kind <= IF_REFUSED && !outage->is_unproven;
+}
+
+static bool is_possible(const struct choice *c, const struct incident_fact *f)
+{
+	return f->kind <= IF_REFUSED ||
+	       (f->kind <= IF_PAUSE && may_be_outage(c, f) && !is_covered(c, f));
+}
+
+/* Adds up the outages that count. Those of several shards or causes can overlap. */
+static struct total total_of(const struct choice *c,
+			     bool (*counts)(const struct choice *, const struct incident_fact *))
 {
 	struct incident_fact *all = mem_alloc((c->in->count + 1) * sizeof(*all));
 	struct total t = {0};
 
 	for (const struct incident_fact *f = c->facts; f < c->end; f++)
-		if (f->kind <= IF_REFUSED ||
-		    (f->kind <= last && may_be_outage(c, f) && !is_covered(c, f)))
+		if (counts(c, f))
 			all[t.periods++] = *f;
 	qsort(all, t.periods, sizeof(*all), by_start);
 	t.from_ms = t.to_ms = all->from_ms;
@@ -454,7 +479,7 @@ static struct total total_of(const struct choice *c, enum fact_kind last)
 /* Only observed outages have exact lengths. Where redoubt saw nothing, the total has two limits. */
 static void write_total(const struct choice *c, struct buf *out)
 {
-	struct total seen = total_of(c, IF_REFUSED), most = total_of(c, IF_PAUSE);
+	struct total seen = total_of(c, is_proven), most = total_of(c, is_possible);
 	char least_text[UNITS_BYTES], most_text[UNITS_BYTES];
 
 	if (c->r->o->logs || most.periods < 2)
@@ -465,6 +490,8 @@ static void write_total(const struct choice *c, struct buf *out)
 		buf_addf(out, "%zu periods, ", most.separate);
 	if (most.ms - seen.ms < POLL_SLACK_MS)
 		buf_addf(out, "%s%s", most.is_open ? "at least " : "", least_text);
+	else if (seen.periods == 0)
+		buf_addf(out, "possibly %s%s", most_text, most.is_open ? " or more" : "");
 	else if (most.is_open)
 		buf_addf(out, "at least %s, possibly %s or more", least_text, most_text);
 	else

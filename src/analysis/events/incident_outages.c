@@ -11,6 +11,17 @@
 #define POLL_MS       1000
 #define LAST_REPLY_MS 1500 /* before a closed connection */
 
+/* A server that returns from a gap may not know that its hidden peers have replaced it. */
+static bool is_unproven(const struct incident_scope *s, const struct outage *o)
+{
+	bool has_hidden = false;
+
+	FOR_EACH_NODE(n, s->m, s->d->id)
+		has_hidden |= node_is_hidden(n);
+	return has_hidden && o->kind != OUTAGE_PROBE &&
+	       contact_has_gap_between(s->d, o->from_ms, o->to_ms - POLL_MS);
+}
+
 static void add_outages(const struct incident_scope *s, const struct outages *all,
 			struct incident_facts *out)
 {
@@ -24,17 +35,19 @@ static void add_outages(const struct incident_scope *s, const struct outages *al
 	char text[OUTAGE_TEXT_BYTES];
 
 	for (size_t i = 0; i < all->count; i++) {
-		const struct outage *o = &all->items[i];
-		struct incident_fact fact = {.kind = kinds[o->kind],
-					     .from_ms = o->from_ms,
-					     .to_ms = o->to_ms,
-					     .is_open = o->is_ongoing || o->may_be_longer};
+		struct outage o = all->items[i];
+		struct incident_fact fact = {.kind = kinds[o.kind],
+					     .is_unproven = is_unproven(s, &o),
+					     .from_ms = o.from_ms,
+					     .to_ms = o.to_ms,
+					     .is_open = o.is_ongoing || o.may_be_longer};
 
 		if (!fact.is_open && fact.to_ms - fact.from_ms < INCIDENT_SHORTEST_MS)
 			continue;
-		outage_describe(s->m, o, text);
-		incident_fact_add(out, fact, "%s", text);
-		if (!o->is_ongoing)
+		o.may_be_longer &= !fact.is_unproven;
+		outage_describe(s->m, &o, text);
+		incident_fact_add(out, fact, "%s%s", fact.is_unproven ? "possible: " : "", text);
+		if (!o.is_ongoing)
 			incident_fact_add(
 			    out, (struct incident_fact){.kind = IF_STATE, .from_ms = fact.to_ms},
 			    "the outage is over");
@@ -126,6 +139,7 @@ void incident_facts_add_outages(const struct incident_scope *s, const struct ser
 		struct incident_fact fact = {.kind = f->is_master ? IF_MASTER_FAULT : IF_FAULT,
 					     .node_id = f->node_id,
 					     .from_ms = fault_start_ms(f, out),
+					     .is_lost_server = true,
 					     .has_survived = f->outcome == OUTCOME_SURVIVED};
 
 		if (f->began_in_gap)

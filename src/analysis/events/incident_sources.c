@@ -55,6 +55,22 @@ static bool was_only_detached(const struct incident_scope *s, const struct failo
 	       (s->logs && f->cause == CAUSE_UNKNOWN && f->step_ms[STEP_SWITCHED] == 0);
 }
 
+/* Under Sentinels, the record of a manual promotion begins only when they learn of it. */
+static int64_t promotion_ms(const struct model *m, const struct failover_record *f)
+{
+	const struct event_log *log = model_events(m);
+	int64_t at_ms = failover_replaced_ms(f);
+
+	for (size_t i = event_log_count(log); i-- > 0;) {
+		const struct event *e = event_log_at(log, i);
+
+		if (e->kind == EVENT_OWN_ROLE_CHANGED && e->node_id == f->new_master_id &&
+		    e->mono_ms <= at_ms && at_ms - e->mono_ms < INCIDENT_GAP_MS)
+			return e->what == WHAT_PROMOTION ? e->mono_ms : at_ms;
+	}
+	return at_ms;
+}
+
 static void add_promotion(const struct incident_scope *s, const struct failover_record *f,
 			  struct incident_fact fact, struct incident_facts *out)
 {
@@ -83,6 +99,8 @@ static void add_promotion(const struct incident_scope *s, const struct failover_
 	    f->leader_id == 0 &&
 	    (!lines || lines->steps[STEP_ROLE_MASTER] == lines->steps[STEP_SWITCHED]))
 		text_append(how, sizeof(how), ", by this time");
+	if (!s->logs)
+		fact.from_ms = promotion_ms(s->m, f);
 	incident_fact_add(out, as(fact, IF_PROMOTION), "%s was promoted%s",
 			  name_of(s, f->new_master), how);
 }
@@ -124,17 +142,13 @@ static void add_loss_limit(const struct incident_scope *s, const struct failover
 			max_i64(f->step_ms[STEP_LOST] - f->replicated_ms, INCIDENT_SHORTEST_MS),
 			text),
 		    f->old_master);
-	else if (contact_has_gap_between(s->d, f->replicated_ms, failover_replaced_ms(f)))
-		incident_fact_add(
-		    out, fact,
-		    "not known for the failover: writes that %s accepted after %s can be missing",
-		    f->old_master, clock_format_hms(model_wall_ms(s->m, f->replicated_ms), text));
 	else
-		incident_fact_add(out, fact,
-				  "no loss seen in the failover: only writes that %s accepted "
-				  "after %s can be missing",
-				  f->old_master,
-				  clock_format_hms(model_wall_ms(s->m, f->replicated_ms), text));
+		incident_fact_add(
+		    out, fact, "%s writes that %s accepted after %s can be missing",
+		    contact_has_gap_between(s->d, f->replicated_ms, failover_replaced_ms(f))
+			? "not known for the failover:"
+			: "no loss seen in the failover: only",
+		    f->old_master, clock_format_hms(model_wall_ms(s->m, f->replicated_ms), text));
 }
 
 /* Lost writes that redoubt has captured or announced have events of their own. */
@@ -213,10 +227,10 @@ static void add_observed_failover(const struct incident_scope *s, const struct f
 	add_observed_loss(s, f, fact, out);
 	incident_fact_add(out, as(fact, IF_MASTER), "%s is master", f->new_master)->node_id = 0;
 	if (ms == FACT_UNKNOWN && !is_explained && failover_old_answered(f) && f->old_heard)
-		incident_fact_add(
-		    out, as(fact, IF_PAUSE),
-		    "none seen in the failover: %s answered throughout, but writes may have waited",
-		    f->old_master);
+		incident_fact_add(out, as(fact, IF_PAUSE),
+				  "not known for the failover: %s answered throughout, but writes "
+				  "may have waited",
+				  f->old_master);
 	else if (ms == FACT_UNKNOWN && !is_explained)
 		incident_fact_add(
 		    out, as(fact, IF_PAUSE), "not known for the failover to %s%s", f->new_master,
@@ -405,6 +419,14 @@ static void describe_loss(const struct model *m, const struct event *e,
 	text_format(text, EVENT_DESCRIPTION_BYTES, "%s: %s", e->addr, loss);
 }
 
+/* True for a problem of one of several groups that does not name its server. */
+static bool lacks_its_subject(const struct model *m, const struct event *e)
+{
+	return e->kind == EVENT_PROBLEM && e->group_id != 0 && e->servers <= 1 &&
+	       model_deployment(m, e->deployment_id)->group_count > 1 &&
+	       !(e->addr[0] && strstr(e->detail, e->addr));
+}
+
 /* The advice in an event is out of date by the time of a report. */
 static void describe_event(const struct model *m, const struct event *e,
 			   char text[static EVENT_DESCRIPTION_BYTES])
@@ -416,6 +438,8 @@ static void describe_event(const struct model *m, const struct event *e,
 	else if (e->kind == EVENT_CAUSE && e->n[CAUSE_BRIEF_BYTES] > 0)
 		text_format(text, EVENT_DESCRIPTION_BYTES, "%.*s", (int)e->n[CAUSE_BRIEF_BYTES],
 			    e->detail);
+	else if (lacks_its_subject(m, e))
+		text_format(text, EVENT_DESCRIPTION_BYTES, "%s: %s", e->subject, e->detail);
 	else if (e->kind == EVENT_DATA_LOST && e->n[LOSS_SUMMARY_BYTES] > 0)
 		describe_loss(m, e, text);
 	else if (e->kind == EVENT_DATA_LOST && e->n[KEYS_BEFORE] > 0 && e->n[KEYS_AFTER] >= 0)

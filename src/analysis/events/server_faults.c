@@ -6,6 +6,7 @@
 #include "analysis/health/outages.h"
 #include "analysis/reach/access.h"
 #include "base/mem.h"
+#include "model/host_names.h"
 #include "model/inventory/node_labels.h"
 #include "model/presence.h"
 
@@ -259,8 +260,11 @@ void server_fault_describe(const struct model *m, const struct server_fault *f,
 					       [OUTCOME_SURVIVED] =
 						   ", and returned without a restart"};
 	const struct node *n = model_node(m, f->node_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+	/* A host's name replaces only the present address. */
+	bool is_named = n && node_host_name(n);
 
 	text_format(out, SENTENCE_BYTES, "%s%s%s: %s%s", n && n->is_sentinel ? "Sentinel " : "",
-		    f->event->addr, f->is_master ? " (master)" : "", words_of(m, f),
-		    outcomes[f->outcome]);
+		    is_named ? endpoint_format(&n->addr, addr) : f->event->addr,
+		    f->is_master ? " (master)" : "", words_of(m, f), outcomes[f->outcome]);
 }

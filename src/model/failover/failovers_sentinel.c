@@ -330,7 +330,8 @@ static void take_switch(struct model *m, struct group *g, const struct node *sen
 	bool taken = false;
 	leave_own(m, g, sentinel);
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
-		if (!failover_is_of(f, g) || !failover_is_live(m, f) || f->phase == PHASE_ABORTED)
+		if (!failover_is_of(f, g) || !failover_is_live(m, f) || f->phase == PHASE_ABORTED ||
+		    f->abort_cause == ABORT_NO_PROMOTION)
 			continue;
 		if (now != NULL && f->new_master_id == 0 && old != NULL &&
 		    failover_same_node(m, f->old_master_id, old->id))

@@ -336,6 +336,40 @@ static void a_late_message_in_a_cluster_moves_no_clock(void **state)
 	expect("was reported down (15:00:30", "moved by");
 }
 
+static void two_resyncs_with_one_id_move_no_clock(void **state)
+{
+	(void)state;
+	line("600:S", 10, "Trying a partial resynchronization (request " CID1 ":1).");
+	line("500:M", 10,
+	     "Partial resynchronization request from db2:1 accepted. "
+	     "Sending 33333 bytes of backlog starting from offset 1.");
+	line("600:S", 10.01, "Successful partial resynchronization with master.");
+	line("600:S", 12, "Trying a partial resynchronization (request " CID1 ":33452).");
+	line("500:M", 12, "Replica db2:1 asks for synchronization");
+	line("500:M", 12,
+	     "Partial resynchronization not accepted: Replication ID mismatch (Replica asked for "
+	     "'" CID1 "', my replication IDs are '" CID2 "' and '" CID3 "')");
+	line("600:S", 12.01, "Full resync from master: " CID2 ":0");
+	expect("Times are UTC", "moved by");
+}
+
+static void a_request_after_a_crash_is_not_the_cause(void **state)
+{
+	(void)state;
+	line("600:S", 0, "Connecting to MASTER db1:1");
+	line("600:S", 1, "MASTER <-> REPLICA sync: Finished with success");
+	line("601:C", 400, "oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo");
+	line("601:S", 400, "Server initialized");
+	line("601:S", 400, "DB loaded from disk: 0.000 seconds");
+	line("601:S", 400, "Ready to accept connections");
+	line("601:S", 400, "Connecting to MASTER db1:1");
+	line("601:M", 440,
+	     "Setting secondary replication ID to " CID1
+	     ", valid up to offset: 9. New replication ID is " CID2);
+	line("601:M", 440, "MASTER MODE enabled (user request from 'id=4 cmd=replicaof')");
+	expect("may lack recent writes", "**Cause:** an operator");
+}
+
 static void a_former_master_can_fail_again(void **state)
 {
 	(void)state;
@@ -868,6 +902,8 @@ int main(void)
 	    cmocka_unit_test(a_repointed_replica_was_never_master),
 	    cmocka_unit_test(a_detached_replica_leaves_its_master_in_service),
 	    cmocka_unit_test(a_late_message_in_a_cluster_moves_no_clock),
+	    cmocka_unit_test(two_resyncs_with_one_id_move_no_clock),
+	    cmocka_unit_test(a_request_after_a_crash_is_not_the_cause),
 	    cmocka_unit_test(a_former_master_can_fail_again),
 	    cmocka_unit_test(a_sentinel_sees_only_part_of_an_outage),
 	    cmocka_unit_test(a_replica_with_two_names_counts_once),

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "analysis/reach/cause_text.h"
+#include "model/failover/failovers_store.h"
 #include "model/store.h"
 #include "output/report.h"
 #include "tests/unit/helpers/takeovers.h"
@@ -240,6 +241,116 @@ static void an_outage_that_begins_without_contact_has_two_limits(void **state)
 	expect("no server answered redoubt for 21 s", "**Cause:** not known");
 }
 
+static void a_master_that_was_only_silent_sets_no_lower_limit(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		tick(&w, 10000);
+		info_master(&w, OLD, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 4000));
+		w.now += 3000;
+		info_replica(&w, NEW, OLD, 5000);
+		link_state(&w, id_at(&w, OLD), LINK_SILENT, "no reply");
+		w.now += 3000;
+		link_up(&w, OLD);
+		info_master(&w, OLD, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 4000));
+	}
+	write_page(&w);
+	expect("2 periods, possibly 12 s in all", "0.0 s");
+}
+
+static void hidden_peers_may_have_ended_an_outage_in_a_gap(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	model_set_interval(w.m, 1000);
+	link_refused(&w, OLD);
+	tick(&w, 1000);
+	tick(&w, 60000);
+	for (int i = 0; i < 5; i++)
+		tick(&w, 1000);
+	node_get(w.m, id_at(&w, NEW))->is_hidden = true;
+	write_page(&w);
+	expect("possible: no answer from the master for 1 m 6 s", "at least");
+}
+
+static void a_lost_replica_does_not_explain_a_failed_save(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	link_refused(&w, OTHER);
+	tick(&w, 1000);
+	const struct node *master = model_node(w.m, id_at(&w, OLD));
+
+	model_node_event(w.m, EVENT_WRITES_REFUSED, master, "its last save to disk failed");
+	w.now += 5000;
+	info_master(&w, OLD, 5000, LISTED(0, 21002, 5000));
+	model_node_event(w.m, EVENT_WRITES_REFUSED_OVER, master, "after 5 s");
+	write_page(&w);
+	expect("**Also:** 21003: crashed or stopped", "**Cause:** 21003");
+}
+
+static void switch_master(struct world *w)
+{
+	struct sentinel_message msg = {.channel = "+switch-master",
+				       .master_name = "mymaster",
+				       .addr = at_host("10.0.0.1", 6379),
+				       .master = at_host("10.0.0.1", 6379),
+				       .new_master = at_host("10.0.0.2", 6379),
+				       .epoch = FACT_UNKNOWN};
+	struct observation o = observe(w, ASK_MESSAGE, id_of(w, "10.0.0.9", 26379));
+
+	o.u.message = &msg;
+	model_apply(w->m, &o);
+}
+
+static void a_manual_promotion_precedes_the_sentinels_switch(void **state)
+{
+	struct world w = shown_set();
+
+	(void)state;
+	link_state(&w, id_of(&w, "10.0.0.1", 6379), LINK_SILENT, "no reply");
+	tick(&w, 5000);
+	shown_master(&w, id_of(&w, "10.0.0.2", 6379), "standalone", 2, 5000, "");
+	tick(&w, 5000);
+	switch_master(&w);
+	shown_master(&w, id_of(&w, "10.0.0.2", 6379), "standalone", 2, 5000, "");
+	write_page(&w);
+	expect("10:31:23 | 10.0.0.2 was promoted", "2 times");
+}
+
+static void a_problem_of_one_shard_names_it(void **state)
+{
+	struct world w = shown_cluster("master", " 5461-10922", true);
+
+	(void)state;
+	tick(&w, 20000);
+	model_node_event(w.m, EVENT_PROBLEM, model_node(w.m, id_at(&w, 7002)),
+			 "no automatic failover");
+	write_page(&w);
+	expect("| 7002: no automatic failover", "| no automatic");
+}
+
+static void a_switch_does_not_revive_an_aborted_attempt(void **state)
+{
+	struct world w = shown_set();
+	const struct group *g = only_deployment(&w)->groups[0];
+
+	(void)state;
+	tick(&w, 1000);
+	failover_finish(w.m, failover_open(w.m, g, g->master_id, CAUSE_CRASH), STEP_ABORTED,
+			ABORT_NO_PROMOTION);
+	tick(&w, 1000);
+	switch_master(&w);
+	write_page(&w);
+	expect("a failover was aborted", "2 times");
+	expect("10.0.0.2 was promoted", "2 times");
+}
+
 static void a_crash_limits_the_loss(void **state)
 {
 	struct world w = standalone_world();
@@ -307,6 +418,12 @@ int main(void)
 	    cmocka_unit_test(a_later_outage_is_not_caused_by_a_finished_switchover),
 	    cmocka_unit_test(servers_that_are_down_are_named),
 	    cmocka_unit_test(an_outage_that_begins_without_contact_has_two_limits),
+	    cmocka_unit_test(a_master_that_was_only_silent_sets_no_lower_limit),
+	    cmocka_unit_test(hidden_peers_may_have_ended_an_outage_in_a_gap),
+	    cmocka_unit_test(a_lost_replica_does_not_explain_a_failed_save),
+	    cmocka_unit_test(a_manual_promotion_precedes_the_sentinels_switch),
+	    cmocka_unit_test(a_problem_of_one_shard_names_it),
+	    cmocka_unit_test(a_switch_does_not_revive_an_aborted_attempt),
 	    cmocka_unit_test(a_crash_limits_the_loss),
 	    cmocka_unit_test(an_earlier_fault_is_named_but_is_no_cause),
 	    cmocka_unit_test(a_logged_cause_names_its_servers),
