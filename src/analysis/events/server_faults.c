@@ -1,10 +1,10 @@
 #include "analysis/events/server_faults.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "analysis/health/outages.h"
 #include "analysis/reach/access.h"
+#include "analysis/reach/cause_text.h"
 #include "base/mem.h"
 #include "model/host_names.h"
 #include "model/inventory/node_labels.h"
@@ -85,19 +85,6 @@ static void read_promotion(const struct fault_scan *s, const struct event *e)
 		f->is_master = false;
 }
 
-static bool is_in_name(char c)
-{
-	return isalnum((unsigned char)c) || c == '.' || c == '-';
-}
-
-static bool mentions(const char *text, const char *name)
-{
-	for (const char *at = text; name[0] && (at = strstr(at, name)); at++)
-		if ((at == text || !is_in_name(at[-1])) && !is_in_name(at[strlen(name)]))
-			return true;
-	return false;
-}
-
 static bool lasts_until(const struct server_fault *f, const struct event *e)
 {
 	return f->from_ms <= e->mono_ms && e->mono_ms <= f->to_ms;
@@ -113,7 +100,7 @@ static bool is_explained_by(const struct model *m, const struct server_fault *f,
 		return false;
 	if (kind != ROOT_HOST_DOWN && kind != ROOT_PROCESS_HUNG && kind != ROOT_PROCESS_DOWN)
 		return false;
-	if (mentions(cause->detail, f->event->addr))
+	if (cause_event_names_server(cause, f->event->addr))
 		return true;
 	char host[ENDPOINT_TEXT_BYTES];
 
@@ -121,9 +108,8 @@ static bool is_explained_by(const struct model *m, const struct server_fault *f,
 	text_format(host, sizeof(host), "%s", f->event->addr);
 	if (strrchr(host, ':'))
 		*strrchr(host, ':') = '\0';
-	if (kind != ROOT_HOST_DOWN && !text_starts_with(cause->detail, "all servers on host"))
-		return false;
-	return mentions(cause->detail, host) || (n && mentions(cause->detail, node_host(n)));
+	return cause_event_names_host(cause, host) ||
+	       (n && cause_event_names_host(cause, node_host(n)));
 }
 
 /* A host that is down replaces a first guess. A later refusal only shows that the host is back. */

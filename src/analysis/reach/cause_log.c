@@ -1,6 +1,7 @@
 /* Logs +cause and -cause. On a single host, and without any contact, other events say it all. */
 #include "analysis/reach/cause_private.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "analysis/reach/cause_text.h"
@@ -141,6 +142,32 @@ int64_t cause_last_seen_ms(const struct model *m, const struct event *e)
 		if (strncmp(d->logged_causes[i].text, e->detail, len) == 0)
 			return d->logged_causes[i].last_ms;
 	return 0;
+}
+
+static bool is_in_name(char c)
+{
+	return isalnum((unsigned char)c) || c == '.' || c == '-';
+}
+
+static bool mentions(const char *text, const char *name)
+{
+	for (const char *at = text; name[0] && (at = strstr(at, name)); at++)
+		if ((at == text || !is_in_name(at[-1])) && !is_in_name(at[strlen(name)]))
+			return true;
+	return false;
+}
+
+bool cause_event_names_server(const struct event *e, const char *addr)
+{
+	return mentions(e->detail, addr);
+}
+
+bool cause_event_names_host(const struct event *e, const char *host)
+{
+	bool is_about_hosts = e->n[CAUSE_KIND] == ROOT_HOST_DOWN ||
+			      text_starts_with(e->detail, "all servers on host");
+
+	return is_about_hosts && mentions(e->detail, host);
 }
 
 int64_t lost_hosts_forgotten_ms(const struct deployment *d)

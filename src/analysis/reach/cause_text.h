@@ -18,5 +18,8 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 
 /* Returns when the cause of a +cause was last seen; 0 if it has spread, or that is not known. */
 int64_t cause_last_seen_ms(const struct model *m, const struct event *e);
+/* True if a +cause concerns that server, or all servers of that host. Only its text lists them. */
+bool cause_event_names_server(const struct event *e, const char *addr);
+bool cause_event_names_host(const struct event *e, const char *host);
 
 #endif
