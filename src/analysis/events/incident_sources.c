@@ -423,8 +423,7 @@ static void describe_loss(const struct model *m, const struct event *e,
 static bool lacks_its_subject(const struct model *m, const struct event *e)
 {
 	return e->kind == EVENT_PROBLEM && e->group_id != 0 && e->servers <= 1 &&
-	       model_deployment(m, e->deployment_id)->group_count > 1 &&
-	       !(e->addr[0] && strstr(e->detail, e->addr));
+	       model_deployment(m, e->deployment_id)->group_count > 1 && !e->n[DETAIL_HAS_SUBJECT];
 }
 
 /* The advice in an event is out of date by the time of a report. */

@@ -50,7 +50,8 @@ static void log_start(struct model *m, const struct problems *list, const struct
 		  (struct event_args){.kind = EVENT_PROBLEM,
 				      .severity = SEVERITY_CRITICAL,
 				      .use_severity = p->health == HEALTH_CRITICAL,
-				      .detail = detail});
+				      .detail = detail,
+				      .n = {[DETAIL_HAS_SUBJECT] = problem_row(p->kind)->of_node}});
 }
 
 static void log_end(struct model *m, const struct problems *list, const struct logged_problem *e)

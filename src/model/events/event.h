@@ -193,7 +193,7 @@ enum { CONTACT_SILENT_MS };         /* +no-contact, -no-contact, +not-watched: t
 enum { KEYS_BEFORE, KEYS_AFTER };   /* +data-lost of a master; 0 before: not known */
 enum { EPOCH_NOW };                 /* +cluster-epoch */
 enum { BEFORE_IS_BOUND };           /* +before: 1 if its time is only a limit */
-enum { DETAIL_HAS_SUBJECT };        /* -problem: 1 if its detail names the server */
+enum { DETAIL_HAS_SUBJECT };        /* +problem, -problem: 1 if its detail names the server */
 enum { REFUSED_QUESTION };          /* +refused: enum question */
 /* +link-lost, -link-lost: 1 if it is not notable; the number of servers whose events it summarizes;
  * 1 if it only concerns how redoubt first got access. Otherwise the last number of +link-lost is
