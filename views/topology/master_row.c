@@ -99,7 +99,9 @@ static void fill_words(struct topo_row *row, const struct view_context *c, const
 	if (old)
 		add_replica(row, c, old, &worst);
 	health_group(c->model, g, c->now_ms, &verdict);
-	row->health = health_worse(row->health, verdict.health);
+	/* A lost server's own row is critical at once, even while redoubt merely reconnects. */
+	row->health = row->health == HEALTH_CRITICAL ? verdict.health
+						     : health_worse(row->health, verdict.health);
 	if (worst == HEALTH_OK && verdict.health != HEALTH_OK)
 		row->state = marks_say(&row->marks, &verdict.lead) ? "" : verdict.text;
 	else if (worst == HEALTH_OK)

@@ -354,6 +354,24 @@ static void a_deployments_row_starts_with_its_warning(void **state)
 	model_free(w.m);
 }
 
+static void a_master_that_reconnects_has_its_groups_health(void **state)
+{
+	struct world w = plain_world(1);
+	struct verdict verdict;
+
+	(void)state;
+	link_state(&w, id_of(&w, "10.1.0.1", 6379), LINK_LOST, "connection closed by the server");
+	struct view_context c = context(&w);
+	struct view *v = fleet_new(&c);
+
+	topology_fill_all(topology_of(v), &c);
+	health_group(w.m, model_group(w.m, topology_of(v)->rows[0].group_id), c.now_ms, &verdict);
+	assert_int_equal(verdict.health, HEALTH_WARNING);
+	assert_int_equal(topology_of(v)->rows[0].health, HEALTH_WARNING);
+	view_free(v);
+	model_free(w.m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -364,6 +382,7 @@ cmocka_unit_test(a_sorted_table_keeps_the_master_under_the_cursor),
 cmocka_unit_test(a_master_is_found_from_another_deployment), cmocka_unit_test(test_selection_stays),
 	    cmocka_unit_test(test_sort_and_filter), cmocka_unit_test(test_settings_are_marked),
 	    cmocka_unit_test(test_kinds),
+	    cmocka_unit_test(a_master_that_reconnects_has_its_groups_health),
 	    cmocka_unit_test(a_deployments_row_starts_with_its_warning),
 	    cmocka_unit_test(the_arrow_of_the_order_cuts_no_title),
 	};
