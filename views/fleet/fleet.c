@@ -230,9 +230,6 @@ static void fill_deployment(struct topo_row *row, const struct view_context *fle
 	headline_of_row(c.model, d, &verdict, c.now_ms, &h);
 	if (c.discovering && discovery_replace_headline(c.model, d, &h))
 		row->health = h.health;
-	/* "servers accept writes" would take the room of the problem. */
-	if (h.health == HEALTH_WARNING && h.text[0])
-		h.effect[0] = '\0';
 	headline_join(&h, !h.is_health, text, sizeof(text));
 	row->state = arena_copy(row->texts, text);
 }

@@ -145,8 +145,8 @@ static enum need need_of(const struct topo_row *row, int room)
 		return NEED_NONE;
 	if (text_width(row->state) + marks <= room + (row->state[0] ? 0 : GAP))
 		return NEED_NONE;
-	/* Beside a master's columns, the first clause of a fault is enough. */
-	if (is_brief && text_clause(row->state, room - marks) > 0)
+	/* The first clause of a master's fault is enough. A deployment's is only the effect. */
+	if (is_brief && row->group_id != 0 && text_clause(row->state, room - marks) > 0)
 		return NEED_NONE;
 	if (row->is_fact_urgent || master_marks_are_urgent(&row->marks))
 		return NEED_URGENT;

@@ -335,7 +335,7 @@ static void the_arrow_of_the_order_cuts_no_title(void **state)
 	model_free(w.m);
 }
 
-static void a_deployments_row_starts_with_its_warning(void **state)
+static void a_deployments_row_names_its_problem(void **state)
 {
 	struct world w = sentinel_world();
 
@@ -347,8 +347,6 @@ static void a_deployments_row_starts_with_its_warning(void **state)
 	char *text = draw_view(v, &c, 20, 80, false);
 
 	assert_has(text, "26003");
-	assert_lacks(text, "can write");
-	assert_lacks(text, "accept writes");
 	free(text);
 	view_free(v);
 	model_free(w.m);
@@ -383,7 +381,7 @@ cmocka_unit_test(a_master_is_found_from_another_deployment), cmocka_unit_test(te
 	    cmocka_unit_test(test_sort_and_filter), cmocka_unit_test(test_settings_are_marked),
 	    cmocka_unit_test(test_kinds),
 	    cmocka_unit_test(a_master_that_reconnects_has_its_groups_health),
-	    cmocka_unit_test(a_deployments_row_starts_with_its_warning),
+	    cmocka_unit_test(a_deployments_row_names_its_problem),
 	    cmocka_unit_test(the_arrow_of_the_order_cuts_no_title),
 	};
 
