@@ -170,11 +170,16 @@ bool logins_differ(const struct model *m, const struct group *g)
 	return false;
 }
 
-bool logins_refuse_master(const struct model *m, const struct group *g)
+bool logins_fail_with_master(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
 
-	return master && is_refused_by_a_replica(m, g, master);
+	if (!master)
+		return false;
+	FOR_EACH_MEMBER(n, m, g)
+		if (n != master && judge_login(n, master) != REPLICA_LOGIN_PLAUSIBLE)
+			return true;
+	return is_refused_by_a_replica(m, g, master);
 }
 
 int64_t logins_last_change_ms(const struct model *m, const struct group *g, const struct node *n)

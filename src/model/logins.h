@@ -36,8 +36,8 @@ const char *logins_refusal_text(const struct node *n, enum replica_login login,
 bool logins_lack_password(const struct model *m, const struct node *master);
 /* True if a replica lacks a password of its master, or would refuse another replica. */
 bool logins_differ(const struct model *m, const struct group *g);
-/* True if a replica would refuse the present master. */
-bool logins_refuse_master(const struct model *m, const struct group *g);
+/* True if the master refuses a replica, or a replica would refuse the master. */
+bool logins_fail_with_master(const struct model *m, const struct group *g);
 /* Returns when the rules or the login of another member than n last changed. */
 int64_t logins_last_change_ms(const struct model *m, const struct group *g, const struct node *n);
 

@@ -147,6 +147,8 @@ advises_to_clear_masterauth() {
 	timeout 30 "$REDOUBT" --no-history --pass-file "$PASS_FILE" --once "127.0.0.1:$REFUSED" | grep -q 'clear its masterauth'
 }
 check "the master counts no refused login, but the cure is known" wait_for 60 "the advice" advises_to_clear_masterauth
+advises_each_time() { for _ in 1 2 3 4 5; do advises_to_clear_masterauth || return; done; }
+check "whichever server answers first" advises_each_time
 kill_node "$REFUSED"
 kill_node "$OPEN"
 

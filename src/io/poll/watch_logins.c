@@ -80,7 +80,7 @@ static void confirm_differences(struct watch *w, const struct group *g)
 	const struct model *m = w->config.model;
 	const struct node *master = model_node(m, g->master_id);
 	bool differ = logins_differ(m, g);
-	bool is_in_doubt = differ || logins_refuse_master(m, g);
+	bool is_in_doubt = differ || logins_fail_with_master(m, g);
 	struct entry *e;
 
 	FOR_EACH_MEMBER(n, m, g) {
