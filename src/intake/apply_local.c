@@ -59,6 +59,8 @@ static void log_stream(struct model *m, const union local_facts *f, struct node 
 
 static void note_backup_pause(struct model *m, const union local_facts *f, struct node *n)
 {
+	if (n && f->is_paused && n->copy.paused_ms == 0)
+		n->copy.pause_from_ms = n->copy.pause_to_ms = m->now_ms;
 	if (n)
 		n->copy.paused_ms = f->is_paused ? m->now_ms : 0;
 	m->changed |= TOPIC_HEALTH;

@@ -96,6 +96,16 @@ static bool did_harm(const struct choice *c, const struct incident_fact *request
 		has_fact(c, IF_LOSS, IF_MAYBE_LOSS, before_ms, request->to_ms + LOSS_FOLLOWS_MS));
 }
 
+/* True for the failed save from which on a master may have refused writes. */
+static bool starts_suspicion(const struct choice *c, const struct incident_fact *fault)
+{
+	for (const struct incident_fact *f = c->facts; f < c->end; f++)
+		if (f->kind == IF_SUSPECTED && f->node_id == fault->node_id &&
+		    f->from_ms == fault->from_ms)
+			return true;
+	return false;
+}
+
 /* If the outage was not seen, only its failover can date it. */
 static bool leads_to_outage(const struct choice *c, const struct incident_fact *f)
 {
@@ -111,7 +121,8 @@ static bool leads_to_outage(const struct choice *c, const struct incident_fact *
 	/* A master that refuses writes gives its own reason. */
 	return has_fact(c, IF_NO_MASTER, f->is_lost_server ? IF_CLUSTER_DOWN : IF_REFUSED, from_ms,
 			to_ms) ||
-	       (!c->r->o->logs && has_fact(c, IF_SUSPECTED, IF_SUSPECTED, from_ms, to_ms));
+	       (c->r->o->logs ? starts_suspicion(c, f)
+			      : has_fact(c, IF_SUSPECTED, IF_SUSPECTED, from_ms, to_ms));
 }
 
 static bool is_period(const struct incident_fact *f)
@@ -314,7 +325,8 @@ static void choose_by_rank(struct choice *c)
 			continue;
 		best[i->row] = counts[i->row] == 0 ? i->rank : best[i->row];
 		if (!belongs_in_row(c, i, best[i->row])) {
-			if (i->fact->kind != IF_FAULT)
+			if (i->fact->kind != IF_FAULT &&
+			    !(i->fact->kind == IF_SYMPTOM && i->fact->is_lost_server))
 				continue;
 			i->row = ROW_ALSO;
 		}
@@ -424,7 +436,7 @@ static const char *missing_text(const struct choice *c, enum page_row row)
 struct total {
 	int64_t ms, from_ms, to_ms;
 	size_t periods, separate;
-	bool is_open; /* it began before redoubt started, or is not over */
+	bool is_open; /* it began before redoubt started, is not over, or lacks an unknown part */
 };
 
 static int by_start(const void *a, const void *b)
@@ -446,6 +458,8 @@ static bool is_proven(const struct choice *c, const struct incident_fact *outage
 
 static bool is_possible(const struct choice *c, const struct incident_fact *f)
 {
+	if (f->is_unproven)
+		return false;
 	return f->kind <= IF_REFUSED ||
 	       (f->kind <= IF_PAUSE && may_be_outage(c, f) && !is_covered(c, f));
 }
@@ -457,9 +471,11 @@ static struct total total_of(const struct choice *c,
 	struct incident_fact *all = mem_alloc((c->in->count + 1) * sizeof(*all));
 	struct total t = {0};
 
-	for (const struct incident_fact *f = c->facts; f < c->end; f++)
+	for (const struct incident_fact *f = c->facts; f < c->end; f++) {
 		if (counts(c, f))
 			all[t.periods++] = *f;
+		t.is_open |= f->is_unproven;
+	}
 	qsort(all, t.periods, sizeof(*all), by_start);
 	t.from_ms = t.to_ms = all->from_ms;
 	for (const struct incident_fact *f = all; f < all + t.periods; f++) {

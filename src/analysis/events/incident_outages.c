@@ -1,6 +1,7 @@
 /* Turns the observed outages, and the faults of servers, into the facts of incidents. */
 #include "analysis/events/incidents.h"
 
+#include "analysis/health/down_since.h"
 #include "analysis/health/outages.h"
 #include "analysis/replication/loss_record.h"
 #include "base/number.h"
@@ -12,18 +13,47 @@
 #define LAST_REPLY_MS 1500 /* before a closed connection */
 
 /* A server that returns from a gap may not know that its hidden peers have replaced it. */
-static bool is_unproven(const struct incident_scope *s, const struct outage *o)
+static bool is_unproven(const struct incident_scope *s, int64_t from_ms, int64_t to_ms)
 {
 	bool has_hidden = false;
 
 	FOR_EACH_NODE(n, s->m, s->d->id)
 		has_hidden |= node_is_hidden(n);
-	return has_hidden && o->kind != OUTAGE_PROBE &&
-	       contact_has_gap_between(s->d, o->from_ms, o->to_ms - POLL_MS);
+	return has_hidden && contact_has_gap_between(s->d, from_ms, to_ms - POLL_MS);
 }
 
-static void add_outages(const struct incident_scope *s, const struct outages *all,
-			struct incident_facts *out)
+/* Returns since when its peers had missed a master that was lost before redoubt started; else 0. */
+static int64_t prior_failure_ms(const struct incident_scope *s, const struct server_fault *fault)
+{
+	const struct node *n = model_node(s->m, fault->node_id);
+
+	if (!fault->is_master || !fault->precedes_start)
+		return 0;
+	for (size_t i = 0; i < model_failover_count(s->m); i++) {
+		const struct failover_record *f = model_failover_at(s->m, i);
+
+		if (server_fault_id(s->m, f->old_master_id) == fault->node_id &&
+		    failover_replaced_ms(f) >= fault->from_ms)
+			return f->old_silent_ms;
+	}
+	return n && !fault->is_over ? node_down_since(s->m, n) : 0;
+}
+
+/* Moves the start of an outage that the first poll found back to its master's failure. */
+static void backdate(const struct incident_scope *s, const struct server_faults *faults,
+		     struct outage *o)
+{
+	for (size_t i = 0; o->may_be_longer && i < faults->count; i++) {
+		const struct server_fault *f = &faults->items[i];
+		const struct node *n = model_node(s->m, f->node_id);
+
+		if (f->from_ms == o->from_ms && n && n->group_id == o->group_id)
+			keep_earliest(&o->from_ms, prior_failure_ms(s, f));
+	}
+}
+
+static void add_outages(const struct incident_scope *s, const struct server_faults *faults,
+			const struct outages *all, struct incident_facts *out)
 {
 	static const enum fact_kind kinds[] = {
 	    [OUTAGE_PROBE] = IF_REFUSED,
@@ -36,15 +66,17 @@ static void add_outages(const struct incident_scope *s, const struct outages *al
 
 	for (size_t i = 0; i < all->count; i++) {
 		struct outage o = all->items[i];
+
+		o.is_unproven = o.kind != OUTAGE_PROBE && is_unproven(s, o.from_ms, o.to_ms);
+		backdate(s, faults, &o);
 		struct incident_fact fact = {.kind = kinds[o.kind],
-					     .is_unproven = is_unproven(s, &o),
+					     .is_unproven = o.is_unproven,
 					     .from_ms = o.from_ms,
 					     .to_ms = o.to_ms,
 					     .is_open = o.is_ongoing || o.may_be_longer};
 
 		if (!fact.is_open && fact.to_ms - fact.from_ms < INCIDENT_SHORTEST_MS)
 			continue;
-		o.may_be_longer &= !fact.is_unproven;
 		outage_describe(s->m, &o, text);
 		incident_fact_add(out, fact, "%s%s", fact.is_unproven ? "possible: " : "", text);
 		if (!o.is_ongoing)
@@ -54,13 +86,12 @@ static void add_outages(const struct incident_scope *s, const struct outages *al
 	}
 }
 
-static bool has_own_outage(const struct outages *all, const struct event *lost)
+static bool has_outage(const struct outages *all, uint32_t group_id, int64_t at_ms)
 {
 	for (size_t i = 0; i < all->count; i++) {
 		const struct outage *o = &all->items[i];
 
-		if (o->group_id == lost->group_id && o->from_ms <= lost->mono_ms + POLL_MS &&
-		    o->to_ms >= lost->mono_ms)
+		if (o->group_id == group_id && o->from_ms <= at_ms + POLL_MS && o->to_ms >= at_ms)
 			return true;
 	}
 	return false;
@@ -79,7 +110,7 @@ static void add_possible_outage(const struct incident_scope *s, const struct ser
 		return;
 	if (!f->is_master || f->began_in_gap || f->precedes_start ||
 	    !(f->is_over || node_is_unresponsive(model_node(s->m, f->node_id))) ||
-	    has_own_outage(seen, f->event))
+	    has_outage(seen, f->event->group_id, f->event->mono_ms))
 		return;
 	fact.is_open = !f->is_over;
 	for (size_t i = 0; i < model_failover_count(s->m); i++) {
@@ -89,6 +120,7 @@ static void add_possible_outage(const struct incident_scope *s, const struct ser
 		    failover_replaced_ms(r) >= f->from_ms)
 			fact.to_ms = min_i64(fact.to_ms, failover_replaced_ms(r));
 	}
+	fact.is_unproven = is_unproven(s, fact.from_ms, fact.to_ms);
 	if (fact.to_ms - fact.from_ms >= POLL_MS)
 		incident_fact_add(out, fact, "possible: master %s did not answer redoubt for %s",
 				  f->event->addr,
@@ -113,6 +145,22 @@ static void add_start_without_master(const struct incident_scope *s,
 				  units_duration(fact.to_ms - fact.from_ms, length));
 }
 
+/* A second master can still have clients. The pause of a group's own master is an outage already. */
+static void add_backup_pause(const struct node *n, const struct outages *seen,
+			     struct incident_facts *out)
+{
+	struct incident_fact fact = {
+	    .kind = IF_SUSPECTED, .from_ms = n->copy.pause_from_ms, .to_ms = n->copy.pause_to_ms};
+	char addr[ENDPOINT_TEXT_BYTES], length[UNITS_BYTES];
+
+	if (fact.from_ms != 0 && fact.to_ms - fact.from_ms >= POLL_MS &&
+	    !has_outage(seen, n->group_id, fact.to_ms))
+		incident_fact_add(out, fact,
+				  "any clients of %s could not write for %s: paused for its backup",
+				  endpoint_format(&n->addr, addr),
+				  units_duration(fact.to_ms - fact.from_ms, length));
+}
+
 /* A closed connection is seen after the last reply, which dates the outage. Its cause cannot be later. */
 static int64_t fault_start_ms(const struct server_fault *f, const struct incident_facts *all)
 {
@@ -133,7 +181,7 @@ void incident_facts_add_outages(const struct incident_scope *s, const struct ser
 	struct outages seen;
 
 	outages_by_cause(s->m, s->d, s->since_ms, s->now_ms, &seen);
-	add_outages(s, &seen, out);
+	add_outages(s, faults, &seen, out);
 	for (size_t i = 0; i < faults->count; i++) {
 		const struct server_fault *f = &faults->items[i];
 		struct incident_fact fact = {.kind = f->is_master ? IF_MASTER_FAULT : IF_FAULT,
@@ -146,10 +194,13 @@ void incident_facts_add_outages(const struct incident_scope *s, const struct ser
 			fact.time = TIME_OR_LATER;
 		else if (f->precedes_start || contact_gap_start(s->d, f->from_ms - POLL_MS) != 0)
 			fact.time = TIME_OR_EARLIER;
+		keep_earliest(&fact.from_ms, prior_failure_ms(s, f));
 		server_fault_describe(s->m, f, text);
 		incident_fact_add(out, fact, "%s", text);
 		add_possible_outage(s, f, &seen, out);
 	}
 	add_start_without_master(s, faults, out);
+	FOR_EACH_NODE(n, s->m, s->d->id)
+		add_backup_pause(n, &seen, out);
 	outages_free(&seen);
 }

@@ -24,6 +24,7 @@
 #define OVERLAP_MS    1000  /* a cause that outlasts the next one by more was not replaced */
 #define STALL_SEEN_MS 1000  /* from the end of a stall to its event */
 #define RELINK_MS     30000 /* from the end of a fault until its replicas are linked again */
+#define ELECTION_MS   3000  /* from +odown to the start of an automatic failover */
 #define SAME_LOSS_MS  10000 /* between two events about one loss */
 
 size_t incident_votes(const struct server_logs *logs, const struct failover_record *f)
@@ -71,6 +72,15 @@ static int64_t promotion_ms(const struct model *m, const struct failover_record 
 	return at_ms;
 }
 
+/* During an outage, SENTINEL FAILOVER looks like a further automatic attempt, even in its votes. */
+static bool is_automatic(const struct failover_record *f)
+{
+	int64_t start_ms =
+	    f->step_ms[STEP_TRY] != 0 ? f->step_ms[STEP_TRY] : failover_replaced_ms(f);
+
+	return f->step_ms[STEP_ODOWN] != 0 && start_ms - f->step_ms[STEP_ODOWN] <= ELECTION_MS;
+}
+
 static void add_promotion(const struct incident_scope *s, const struct failover_record *f,
 			  struct incident_fact fact, struct incident_facts *out)
 {
@@ -85,7 +95,9 @@ static void add_promotion(const struct incident_scope *s, const struct failover_
 		text_format(how, sizeof(how), " on request%s%s", f->operator_name[0] ? " of " : "",
 			    f->operator_name);
 	else if (by_sentinels)
-		text_format(how, sizeof(how), " by the Sentinels");
+		text_format(how, sizeof(how), "%s",
+			    is_automatic(f) ? " by the Sentinels"
+					    : " through Sentinel (automatically or on request)");
 	if (f->old_master[0] && !by_sentinels && was_only_detached(s, f))
 		text_append(how, sizeof(how), ", and left its master %s",
 			    name_of(s, f->old_master));
@@ -95,10 +107,14 @@ static void add_promotion(const struct incident_scope *s, const struct failover_
 		text_append(how, sizeof(how), ", with %zu votes%s", votes,
 			    s->logs ? " logged" : "");
 	/* A server that was down or cut off learns of the promotion late. */
-	if (f->origin == FAILOVER_LOGGED && fact.from_ms == f->step_ms[STEP_SWITCHED] &&
-	    f->leader_id == 0 &&
-	    (!lines || lines->steps[STEP_ROLE_MASTER] == lines->steps[STEP_SWITCHED]))
+	bool is_late = f->origin == FAILOVER_LOGGED && fact.from_ms == f->step_ms[STEP_SWITCHED] &&
+		       f->leader_id == 0 &&
+		       (!lines || lines->steps[STEP_ROLE_MASTER] == lines->steps[STEP_SWITCHED]);
+
+	if (is_late || f->origin == FAILOVER_INFERRED_BEFORE)
 		text_append(how, sizeof(how), ", by this time");
+	else if (f->origin == FAILOVER_INFERRED_AFTER)
+		text_append(how, sizeof(how), ", at this time or later");
 	if (!s->logs)
 		fact.from_ms = promotion_ms(s->m, f);
 	incident_fact_add(out, as(fact, IF_PROMOTION), "%s was promoted%s",
@@ -251,6 +267,17 @@ static const struct log_entry *last_step(const struct log_evidence *lines)
 	return e;
 }
 
+/* A cluster's record opens when a master fails, whether or not any replica tries to replace it. */
+static void add_unreplaced(const struct incident_scope *s, const struct failover_record *f,
+			   struct incident_fact fact, struct incident_facts *out)
+{
+	incident_fact_add(out, fact, "no replica replaced %s", f->old_master);
+	if (!model_group(s->m, f->group_id))
+		incident_fact_add(out, as(fact, IF_MAYBE_LOSS),
+				  "all keys of %s can be missing: its shard was removed",
+				  f->old_master);
+}
+
 static void add_failover(const struct incident_scope *s, const struct server_faults *faults,
 			 const struct failover_record *f, struct incident_facts *out)
 {
@@ -266,6 +293,8 @@ static void add_failover(const struct incident_scope *s, const struct server_fau
 
 	if (replaced_ms != 0)
 		add_promotion(s, f, fact, out);
+	else if (!lines && f->kind == KIND_CLUSTER && f->abort_cause == ABORT_NO_PROMOTION)
+		add_unreplaced(s, f, fact, out);
 	else if (f->step_ms[STEP_ABORTED] != 0 && !failover_end_is_unknown(f))
 		incident_fact_add(out, fact, "a failover was aborted: %s",
 				  abort_cause_text(f->abort_cause));

@@ -471,6 +471,10 @@ void outage_describe(const struct model *m, const struct outage *o,
 			    next && next->old_master[0] ? next->old_master : g->name);
 	else if (is_named)
 		text_append(out, OUTAGE_TEXT_BYTES, "%s: ", g->name);
+	if (o->is_unproven) {
+		text_append(out, OUTAGE_TEXT_BYTES, "%s, length not known", labels[o->kind]);
+		return;
+	}
 	if (partial_ms != 0)
 		text_append(out, OUTAGE_TEXT_BYTES, "a shard had no master for %s, then ",
 			    units_duration(partial_ms, length));

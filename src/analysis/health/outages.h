@@ -25,6 +25,7 @@ struct outage {
 	int64_t from_ms, to_ms; /* start and end, on the monotonic clock */
 	bool is_ongoing;        /* the outage has not ended; to_ms is the current time */
 	bool may_be_longer;     /* it began or ended while redoubt was not watching */
+	bool is_unproven;       /* clients may have been served for any part of it */
 	/* The affected replication group; 0: several groups, or the whole deployment. */
 	uint32_t group_id;
 	int64_t partial_ms; /* OUTAGE_CLUSTER_DOWN: at first only a shard failed, for this long */

@@ -488,6 +488,8 @@ static const struct state_field fields_copy_record[] = {
 	RECORD(copy_record, replaced, data_set),
 	TIME(copy_record, backup_ms),
 	TIME(copy_record, paused_ms),
+	TIME(copy_record, pause_from_ms),
+	TIME(copy_record, pause_to_ms),
 	TIME(copy_record, changed_ms),
 	TIME(copy_record, current_until_ms),
 	INT(copy_record, change_bytes, 0, STATE_LIMIT),

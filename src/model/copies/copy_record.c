@@ -542,6 +542,8 @@ static void update_own(const struct model *m, const struct node *n, const struct
 	    (f->role == ROLE_MASTER && n->info_at_ms > r->paused_ms + DEFAULT_UNSEEN_MS &&
 	     (r->changed_ms == m->now_ms || strcmp(f->paused_reason, "none") == 0)))
 		r->paused_ms = 0;
+	if (r->paused_ms != 0 && f->role == ROLE_MASTER)
+		r->pause_to_ms = m->now_ms;
 	if (upstream)
 		learn_from_master(&r->held, &upstream->copy.held,
 				  offset_of(f) > offset_of(&n->info));

@@ -54,6 +54,8 @@ struct copy_record {
 	struct data_set replaced; /* `held` before a resync or restart, until that is judged */
 	int64_t backup_ms;        /* when the operator confirmed a backup of it; 0: never */
 	int64_t paused_ms;        /* since when a backup pauses its writes; 0: none does */
+	int64_t pause_from_ms;    /* the start of the last such pause, even if it is over */
+	int64_t pause_to_ms;      /* its last poll as a master in that pause */
 	int64_t changed_ms;       /* when a poll last proved a client's write; 0: none did */
 	int64_t current_until_ms; /* if it was down at the start: its last possible write; else 0 */
 	int64_t change_bytes;     /* replication bytes per change, under its last steady load */

@@ -97,7 +97,7 @@ static const struct {
 	const char *name, *text;
 } fates[FATE_COUNT] = {
     [FATE_NONE] = {"", ""},
-    [FATE_OPEN] = {"down", "the old master was down or unreachable"},
+    [FATE_OPEN] = {"down", "the old master had failed or was unreachable"},
     [FATE_CRASHED] = {"crash", "the old master crashed or was stopped"},
     [FATE_SHUT_DOWN] = {"shutdown", "the old master was shut down"},
     [FATE_CRASH_REPORT] = {"crash", "the old master crashed"},

@@ -76,6 +76,8 @@ static void add_record(struct imported_copies *all, const struct node *n, uint32
 	record.replaced = (struct data_set){0};
 	record.changed_ms += record.changed_ms != 0 ? shift_ms : 0;
 	record.paused_ms += record.paused_ms != 0 ? shift_ms : 0;
+	record.pause_from_ms += record.pause_from_ms != 0 ? shift_ms : 0;
+	record.pause_to_ms += record.pause_to_ms != 0 ? shift_ms : 0;
 	age_set(&record.held, shift_ms, is_outdated);
 	age_set(&record.snapshot, shift_ms, is_outdated && !record.never_saves);
 	*MEM_APPEND(all->records, all->count, all->cap) = record;

@@ -273,7 +273,7 @@ static void hidden_peers_may_have_ended_an_outage_in_a_gap(void **state)
 		tick(&w, 1000);
 	node_get(w.m, id_at(&w, NEW))->is_hidden = true;
 	write_page(&w);
-	expect("possible: no answer from the master for 1 m 6 s", "at least");
+	expect("possible: no answer from the master, length not known", "for 1 m 6 s");
 }
 
 static void a_lost_replica_does_not_explain_a_failed_save(void **state)
@@ -404,6 +404,87 @@ static void a_logged_cause_names_its_servers(void **state)
 	world_end(&w);
 }
 
+/* Returns the record of a failover from OLD, which was lost before redoubt started. */
+static struct failover_record *start_in_failover(struct world *w)
+{
+	target(w, OLD);
+	target(w, NEW);
+	target(w, OTHER);
+	link_refused(w, OLD);
+	link_up(w, NEW);
+	link_up(w, OTHER);
+	for (int i = 0; i < 10; i++) {
+		info_orphan(w, NEW, 5100);
+		info_orphan(w, OTHER, 4900);
+		tick(w, 1000);
+	}
+	const struct node *old = model_node(w->m, id_at(w, OLD));
+	struct failover_record *f =
+	    failover_open(w->m, model_group(w->m, old->group_id), old->id, CAUSE_CRASH);
+
+	failover_set_new_master(w->m, f, model_node(w->m, id_at(w, NEW)));
+	failover_note(w->m, f, STEP_ROLE_MASTER, w->now);
+	return f;
+}
+
+static void the_sentinels_date_an_outage_before_the_first_poll(void **state)
+{
+	struct world w = world_new();
+	int64_t start_ms = w.now;
+
+	(void)state;
+	start_in_failover(&w)->old_silent_ms = start_ms - 30000;
+	write_page(&w);
+	expect("for at least 40 s", "at least 10 s");
+}
+
+static void an_inferred_promotion_has_no_exact_time(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	start_in_failover(&w)->origin = FAILOVER_INFERRED_BEFORE;
+	write_page(&w);
+	expect(", by this time", "or later");
+}
+
+static void the_pause_of_a_backup_blocks_a_second_master(void **state)
+{
+	struct world w = standalone_world();
+	const union local_facts pause = {.is_paused = 1};
+	struct observation o;
+
+	(void)state;
+	tick(&w, 20000);
+	info_master(&w, OTHER, 4000, "");
+	o = observe(&w, ASK_BACKUP_PAUSE, id_at(&w, OTHER));
+	o.u.local = &pause;
+	model_apply(w.m, &o);
+	for (int i = 0; i < 17; i++) {
+		tick(&w, 1000);
+		info_master(&w, OLD, 5000, "");
+		info_master(&w, OTHER, 4000, "");
+	}
+	tick(&w, 1000);
+	info_replica(&w, OTHER, OLD, 5000);
+	write_page(&w);
+	expect("any clients of 21003 could not write for 17 s", "**Outage:** none seen");
+}
+
+static void a_removed_shard_can_lose_all_keys(void **state)
+{
+	struct world w = shown_cluster("master", " 5461-10922", true);
+	const struct group *g = only_deployment(&w)->groups[0];
+	struct failover_record *f = failover_open(w.m, g, g->master_id, CAUSE_CRASH);
+
+	(void)state;
+	failover_finish(w.m, f, STEP_ABORTED, ABORT_NO_PROMOTION);
+	f->group_id = UINT32_MAX;
+	write_page(&w);
+	expect("no replica replaced", "aborted");
+	expect("can be missing: its shard was removed", "no loss seen");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -427,6 +508,10 @@ int main(void)
 	    cmocka_unit_test(a_crash_limits_the_loss),
 	    cmocka_unit_test(an_earlier_fault_is_named_but_is_no_cause),
 	    cmocka_unit_test(a_logged_cause_names_its_servers),
+	    cmocka_unit_test(the_sentinels_date_an_outage_before_the_first_poll),
+	    cmocka_unit_test(an_inferred_promotion_has_no_exact_time),
+	    cmocka_unit_test(the_pause_of_a_backup_blocks_a_second_master),
+	    cmocka_unit_test(a_removed_shard_can_lose_all_keys),
 	};
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);
 
