@@ -255,6 +255,7 @@ static void apply_start(struct log_replay *r, struct logged_node *self)
 	r->self->info_at_ms = r->e->at_ms; /* with an uptime of 0, for node_started_ms */
 	self->has_restarted = self->last || o->lost || o->sdown || o->odown;
 	self->is_new = !self->has_restarted && !log_pid_is_common(w->pid);
+	self->is_listed = false; /* this run can have another address */
 	self->start = r->e;
 	self->previous_ms = self->last_ms;
 	if (o->exit) {
@@ -589,6 +590,17 @@ static void remember_own_line(struct log_replay *r, struct logged_node *self)
 		self->last_ms = r->e->at_ms + r->e->span_ms;
 }
 
+/* A server can restart at another address. */
+static void follow_server(struct log_replay *r)
+{
+	uint32_t *last_id = &r->server_nodes[r->logs->writers[r->e->writer].server];
+	struct logged_node *self = &r->nodes[r->self->id];
+
+	if (*last_id != 0 && *last_id != self->id && !self->last)
+		log_outages_move(r, &r->nodes[*last_id], self);
+	*last_id = self->id;
+}
+
 static void apply_entry(struct log_replay *r)
 {
 	uint64_t seq = event_log_last_seq(r->m->events);
@@ -599,6 +611,7 @@ static void apply_entry(struct log_replay *r)
 	if (r->e->warning != WARN_NONE)
 		apply_warning(r, &r->nodes[r->self->id]);
 	if (!r->logs->writers[r->e->writer].is_host && !r->e->is_failed_start) {
+		follow_server(r);
 		log_own_events(r, &r->nodes[r->self->id]);
 		log_data_apply(r);
 		log_outages_apply(r);

@@ -13,6 +13,7 @@ struct logged_outage {
 	const struct log_entry *restart; /* that no shutdown preceded */
 	const struct log_entry *retry;   /* a replica's other failure to connect */
 	int64_t seen_ms;                 /* the last of all these lines */
+	bool follows_failed_save;        /* which explains the Sentinels' reports */
 	bool is_reported;
 };
 
@@ -72,6 +73,7 @@ struct log_replay {
 	} cluster_views[LOG_ENTRIES_MAX]; /* by first entry */
 	uint32_t promoted_id;
 	uint32_t writer_nodes[LOG_ENTRIES_MAX];      /* by entry */
+	uint32_t server_nodes[LOG_WRITERS_MAX];      /* by writer: the node of its last line */
 	struct logged_node nodes[LOG_NODES_MAX + 1]; /* by node id */
 };
 
@@ -88,6 +90,8 @@ void log_fact_replace(struct log_replay *r, struct incident_fact *fact, size_t *
 void log_outages_apply(struct log_replay *r);
 /* Notes a promotion. Either id may be 0. */
 void log_outages_replace(struct log_replay *r, uint32_t old_id, uint32_t new_id);
+/* Hands the past of a server to the node of its new address. */
+void log_outages_move(struct log_replay *r, struct logged_node *old, struct logged_node *n);
 void log_outages_finish(struct log_replay *r);
 
 /* --- log_data.c --- */

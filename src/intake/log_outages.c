@@ -83,7 +83,7 @@ static void add_suspicion(struct log_replay *r, struct logged_node *n, const str
 /* The node's own later lines can replace this cause. */
 static void add_cause(struct log_replay *r, struct logged_node *n, const struct log_entry *from)
 {
-	if (n->failed_save && !n->outage.refused)
+	if ((n->failed_save || n->outage.follows_failed_save) && !n->outage.refused)
 		return;
 	if (n->outage.refused) {
 		log_fact(r, IF_MASTER_FAULT, n, n->outage.refused,
@@ -148,9 +148,13 @@ static void end_outage(struct log_replay *r, struct logged_node *n, int64_t to_m
 		    ->is_open = true;
 		return;
 	}
-	/* Clients on its side of a partition may still have reached it. */
-	if (!is_dead && is_agreed) {
-		text_format(what, sizeof(what), "master %s was down or unreachable", n->name);
+	/* Clients on its side of a partition may still have reached it. Sentinels also flag a master
+	 * that answers PING with an error, as each does after a failed save. */
+	if (!is_dead && is_agreed && (o->refused || !o->follows_failed_save)) {
+		bool may_answer = r->default_kind == KIND_SENTINEL && !o->refused;
+
+		text_format(what, sizeof(what), "master %s was down%s or unreachable", n->name,
+			    may_answer ? ", returning errors" : "");
 		add_outage(r, IF_UNREACHABLE, n, sign, to_ms, how == NOT_LOGGED, what);
 		return;
 	}
@@ -302,6 +306,7 @@ static void note_report(struct log_replay *r, struct logged_node *n, bool is_agr
 	bool is_new = !n->outage.odown && (is_agreed || !n->outage.sdown);
 
 	note_down(r, n, is_agreed ? &n->outage.odown : &n->outage.sdown);
+	n->outage.follows_failed_save |= n->failed_save && r->e->kind == LOG_SENTINEL_EVENT;
 	if (r->e->kind == LOG_PFAIL || n->outage.exit)
 		return;
 	/* A takeover can restore the majority that then confirms the failure. */
@@ -326,11 +331,12 @@ static void note_report(struct log_replay *r, struct logged_node *n, bool is_agr
 		    "Sentinel %s sent clients to %s, which was a replica; not known for how long",
 		    self->name, n->name);
 	if (is_new && !n->is_master && (!n->replacement || (n->back && n->back > n->replacement))) {
-		log_fact(r, IF_SYMPTOM, n, r->e, "%s%s was reported down",
+		log_fact(r, IF_SYMPTOM, n, r->e, "%s%s: reported down",
 			 r->e->about == ROLE_SENTINEL  ? "Sentinel "
 			 : r->e->about == ROLE_REPLICA ? "replica "
 						       : "",
-			 n->name);
+			 n->name)
+		    ->is_lost_server = true;
 		n->down_fact = r->logs->facts.count;
 	}
 	if (n->is_master && !n->outage.odown)
@@ -461,9 +467,9 @@ static void read_link(struct log_replay *r, struct logged_node *self, struct log
 	enum log_kind kind = r->e->kind;
 	bool shows_sync = kind == LOG_SYNC_REQUEST || kind == LOG_SYNCED;
 	/* A dying master resets one replica's handshake while it refuses another's connection. */
-	bool has_replied = effect == IMPLIES_NO_SYNC &&
-			   !(master && master->outage.lost &&
-			     r->e->at_ms - master->outage.lost->at_ms <= TOGETHER_MS + LOG_SKEW_MS);
+	bool may_be_dying = r->e->warning != WARN_AUTH && master && master->outage.lost &&
+			    r->e->at_ms - master->outage.lost->at_ms <= TOGETHER_MS + LOG_SKEW_MS;
+	bool has_replied = effect == IMPLIES_NO_SYNC && !may_be_dying;
 
 	if (master && kind == LOG_REFUSED)
 		note_down(r, master, &master->outage.refused);
@@ -479,7 +485,7 @@ static void read_link(struct log_replay *r, struct logged_node *self, struct log
 	if (kind == LOG_SYNCED)
 		note_replica(r, self, master);
 	else if (kind == LOG_CONNECTING || kind == LOG_REPLICAOF)
-		set_state(r, self, IF_UNLINKED, " had not yet synced with ",
+		set_state(r, self, IF_UNLINKED, " was last connecting to ",
 			  r->about ? &r->nodes[r->about->id] : NULL);
 	else if (self->state != IF_UNLINKED &&
 		 ((kind == LOG_MASTER_LOST && r->e->number == 0) || kind == LOG_REFUSED ||
@@ -677,6 +683,21 @@ static void read_own(struct log_replay *r, struct logged_node *n)
 		note_cluster_state(r, n);
 	if (n->state == IF_DOWN && !n->outage.exit && r->self->is_sentinel)
 		set_state(r, n, IF_STATE, "", NULL);
+}
+
+/* What others say about the old address stays with it: their clients may still be sent there. */
+void log_outages_move(struct log_replay *r, struct logged_node *old, struct logged_node *n)
+{
+	n->last = old->last;
+	n->last_ms = old->last_ms;
+	n->data = old->data;
+	n->is_master = old->is_master;
+	n->replacement = old->replacement;
+	n->shutdown = old->shutdown;
+	n->stopped = old->stopped;
+	n->outage.exit = old->outage.exit;
+	old->stopped = old->outage.exit = NULL;
+	set_state(r, old, IF_STATE, "", NULL);
 }
 
 void log_outages_apply(struct log_replay *r)

@@ -70,7 +70,7 @@ struct incident_fact {
 	    may_be_alias; /* only its own log names this replica, so another node can be the same */
 	bool is_open;     /* its end is not known */
 	bool is_unproven; /* of an outage: clients may have been served in it */
-	bool is_lost_server;    /* of a fault: redoubt could not reach that server */
+	bool is_lost_server;    /* redoubt could not reach that server, or logs report it down */
 	bool has_survived;      /* of IF_MASTER_FAULT: the same process answered again */
 	enum fact_time time;    /* qualifies from_ms */
 	int64_t from_ms, to_ms; /* on the model's clock */

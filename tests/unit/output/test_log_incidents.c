@@ -329,11 +329,11 @@ static void a_late_message_in_a_cluster_moves_no_clock(void **state)
 	line("600:M", 2, "Cluster state changed: ok");
 	line("600:M", 30, "Marking node " CID1 " as failing (quorum reached).");
 	line("500:M", 40, "FAIL message received from " CID2 " about " CID1);
-	expect("was reported down (15:00:30", "moved by");
-	expect("was reported down", "majority of masters");
+	expect(": reported down (15:00:30", "moved by");
+	expect(": reported down", "majority of masters");
 	line("600:M", 30, "Marking node " CID1 " as failing (quorum reached).");
 	line("500:M", 60, "Marking node " CID1 " as failing (quorum reached).");
-	expect("was reported down (15:00:30", "moved by");
+	expect(": reported down (15:00:30", "moved by");
 }
 
 static void two_resyncs_with_one_id_move_no_clock(void **state)
@@ -377,7 +377,7 @@ static void a_former_master_can_fail_again(void **state)
 	line("900:X", 6, "+sdown slave db1:1 db1 1 @ m db2 1");
 	line("900:X", 20, "-sdown slave db1:1 db1 1 @ m db2 1");
 	line("900:X", 60, "+sdown slave db1:1 db1 1 @ m db2 1");
-	expect("replica db1:1 was reported down (15:01:00", "2 times");
+	expect("replica db1:1: reported down (15:01:00", "2 times");
 }
 
 static void a_sentinel_sees_only_part_of_an_outage(void **state)
@@ -391,7 +391,7 @@ static void a_sentinel_sees_only_part_of_an_outage(void **state)
 	line("901:X", 7200, "+sdown " MASTER);
 	expect("at least 10 s plus down-after, end not known", "at least 2 h");
 	line("900:X", 0, "-failover-abort-not-elected " MASTER);
-	expect("db1:1 was down or unreachable", "is master");
+	expect("db1:1 was down, returning errors or unreachable", "is master");
 	line("900:X", 0, "-sdown " MASTER);
 	expect("not known since when", "no incident");
 	line("900:X", 0, "+reboot " MASTER);
@@ -883,6 +883,69 @@ static void a_directory_fits_on_a_small_terminal(void **state)
 	buf_free(&input);
 }
 
+static void a_master_that_cannot_save_is_not_called_down(void **state)
+{
+	(void)state;
+	first_sync();
+	line("900:X", 190, "+sdown slave db3:1 db3 1 @ m db1 1");
+	line("500:M", 200, "Background saving error");
+	line("900:X", 204, "+sdown " MASTER);
+	line("900:X", 204, "+odown " MASTER " #quorum 2/2");
+	line("500:M", 209, "Background saving terminated with success");
+	line("900:X", 210, "-sdown " MASTER);
+	expect("may have refused writes", "unreachable");
+	expect("saw master db1:1 as down", "not known why");
+	expect("**Also:** replica db3:1: reported down", "**Cause:** replica");
+	fail_over(0);
+	expect("was down, returning errors or unreachable", "was down or");
+}
+
+static void a_late_failover_may_have_been_requested(void **state)
+{
+	(void)state;
+	fail_over(0);
+	expect("promoted by the Sentinels", "on request");
+	line("900:X", -20, "+sdown " MASTER);
+	line("900:X", -20, "+odown " MASTER " #quorum 2/2");
+	line("900:X", 0, "+try-failover " MASTER);
+	line("900:X", 0, "+elected-leader " MASTER);
+	line("900:X", 1, "+promoted-slave slave db2:1 db2 1 @ m db1 1");
+	line("900:X", 1, "+switch-master m db1 1 db2 1");
+	expect("(automatically or on request)", "by the Sentinels");
+}
+
+static void a_rejected_password_shows_that_the_master_answered(void **state)
+{
+	(void)state;
+	line("700:S", 0, "Connecting to MASTER db1:1");
+	line("700:S", 1, "MASTER <-> REPLICA sync: Finished with success");
+	line("700:S", 50, "Connection with master lost.");
+	line("700:S", 50, "Connecting to MASTER db1:1");
+	line("700:S", 50, "Unable to AUTH to MASTER: -WRONGPASS invalid username-password pair");
+	fail_over(60);
+	expect("for at least 1.0 s plus down-after", "at least 11 s");
+}
+
+static void a_master_can_restart_at_another_address(void **state)
+{
+	static const char *const masters[] = {"one-1  | 500:M", "one-1  | 501:M"};
+	static const char *const links[] = {"Connecting to MASTER db1:1",
+					    "Connecting to MASTER db9:1"};
+
+	(void)state;
+	for (int run = 0; run < 2; run++) {
+		line(masters[run], run * 100, "Server initialized");
+		line(masters[run], run * 100, "Ready to accept connections");
+		line("two-1  | 700:S", run * 100 + 1, links[run]);
+		line("two-1  | 700:S", run * 100 + 1,
+		     "Trying a partial resynchronization (request " CID4 ":1).");
+		line(masters[run], run * 100 + 1, "Replica db2:1 asks for synchronization");
+		line(masters[run], run * 100 + 1, "Full resync requested by replica db2:1");
+		line("two-1  | 700:S", run * 100 + 1, "Full resync from master: " CID1 ":0");
+	}
+	expect("db9:1: stopped, and no shutdown is logged", "db1:1 is master");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -936,6 +999,10 @@ int main(void)
 	    cmocka_unit_test(a_manual_failover_has_two_masters_unless_one_hung),
 	    cmocka_unit_test(the_error_of_a_command_is_recognised),
 	    cmocka_unit_test(a_directory_fits_on_a_small_terminal),
+	    cmocka_unit_test(a_master_that_cannot_save_is_not_called_down),
+	    cmocka_unit_test(a_late_failover_may_have_been_requested),
+	    cmocka_unit_test(a_rejected_password_shows_that_the_master_answered),
+	    cmocka_unit_test(a_master_can_restart_at_another_address),
 	};
 
 	setenv("TZ", "UTC", 1);
