@@ -11,6 +11,7 @@
 #include "model/contact.h"
 #include "model/hooks.h"
 #include "model/connect_probe.h"
+#include "model/failover/manager.h"
 #include "model/load/load_history.h"
 #include "model/brief_info.h"
 #include "model/store.h"
@@ -225,6 +226,7 @@ static void dispatch(struct model *m, const struct observation *obs, struct node
 		[ASK_SENTINEL_SENTINELS] = apply_sentinel_sentinels,
 		[ASK_SENTINEL_CKQUORUM] = apply_ckquorum,
 		[ASK_SENTINEL_WATCHERS] = apply_watchers,
+		[ASK_COMMANDS] = manager_count_publishes,
 		[ASK_CLIENTS] = apply_clients,
 		[ASK_COMMAND_INFO] = apply_command_info,
 		[ASK_REWRITES] = apply_rewrites,

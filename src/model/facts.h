@@ -288,7 +288,7 @@ struct command_stat {
 };
 struct commands_facts {
 	struct command_stat items[COMMAND_STATS_MAX];
-	int64_t monitor_calls;
+	int64_t monitor_calls, publish_calls;
 	int64_t flushall_calls, flushdb_calls;
 	size_t count;
 };

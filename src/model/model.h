@@ -326,6 +326,11 @@ struct node {
 	char *refused_text;      /* in its words, "and N more"; owned; NULL: none */
 
 	int64_t watchers;        /* data node: Sentinels that listen there; 0 none or not known */
+	/* A replica's PUBLISH calls, which include the Sentinels' hellos: model/failover/manager.h */
+	int64_t publish_calls, publish_calls_ms; /* the count, and when it was first seen; 0: never */
+	bool publish_was_unlinked; /* its link was down at that time */
+	bool publish_has_paused;   /* for longer than any Sentinel pauses */
+	bool publish_is_direct;    /* since then, the count has risen without a link */
 	uint32_t also_listed_in; /* data node: another group whose Sentinels list it as their replica; 0 none */
 	int64_t masters_at_ms;   /* Sentinel: its last SENTINEL MASTERS; 0 never */
 	int64_t masters_listed;  /* ... and how many it watches */

@@ -11,6 +11,7 @@
 #include "analysis/health/health_checks.h"
 #include "analysis/load/hot_shard.h"
 #include "analysis/membership/relatives.h"
+#include "model/failover/manager.h"
 #include "model/load/load_history.h"
 #include "model/replication/catch_up.h"
 #include "model/replication/full_resync.h"
@@ -347,7 +348,7 @@ bool suspicion_remains(const struct model *m, const struct deployment *d, int64_
 	    may_have_forgotten_member(m, d, now_ms))
 		return true;
 	FOR_EACH_NODE(n, m, d->id)
-		if (awaits_load_progress(n, now_ms))
+		if (awaits_load_progress(n, now_ms) || manager_is_undecided(m, n))
 			return true;
 	if (has_suspect(m, d, now_ms))
 		return health_of(m, d, now_ms) != HEALTH_CRITICAL;

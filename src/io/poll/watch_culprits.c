@@ -14,6 +14,7 @@
 #include "analysis/health/suspicion.h"
 #include "io/redis/culprits.h"
 #include "analysis/sentinel/promotion_acl.h"
+#include "model/failover/manager.h"
 #include "model/node_settings.h"
 
 #define REPEAT_MS          5000
@@ -100,6 +101,8 @@ void watch_ask_culprits(struct entry *e)
 		request_if_due(e, ASK_ACL_LOG, &e->acl_log_ms, REPEAT_MS);
 	if (node_is_watched_master(m, n) && !watch_is_plain(e))
 		request_if_due(e, ASK_SENTINEL_WATCHERS, &e->rivals_ms, WATCHERS_REPEAT_MS);
+	if (manager_needs_publishes(m, n))
+		watch_ask_once(e, ASK_COMMANDS);
 }
 
 void watch_note_culprits(struct entry *e, enum question q, bool is_barred)

@@ -68,7 +68,7 @@ void command_stats_parse(struct commands_facts *out, const char *text, size_t le
 	const char *end = text + len;
 
 	out->count = 0;
-	out->monitor_calls = out->flushall_calls = out->flushdb_calls = 0;
+	out->monitor_calls = out->publish_calls = out->flushall_calls = out->flushdb_calls = 0;
 	while (text < end) {
 		const char *newline = memchr(text, '\n', (size_t)(end - text));
 		struct command_stat c = {0};
@@ -76,6 +76,7 @@ void command_stats_parse(struct commands_facts *out, const char *text, size_t le
 		if (parse_line(&c, text, newline ? newline : end))
 			keep_if_costly(out, &c);
 		parse_calls("cmdstat_monitor:calls=", text, end, &out->monitor_calls);
+		parse_calls("cmdstat_publish:calls=", text, end, &out->publish_calls);
 		parse_calls("cmdstat_flushall:calls=", text, end, &out->flushall_calls);
 		parse_calls("cmdstat_flushdb:calls=", text, end, &out->flushdb_calls);
 		text = newline ? newline + 1 : end;

@@ -10,6 +10,7 @@
 
 /* See redis_demote in the resource agent ocf:heartbeat:redis. */
 #define PACEMAKER_PLACEHOLDER "no-such-master"
+#define HELLO_PAUSE_MS        3000 /* SENTINEL_PUBLISH_PERIOD is 2 s */
 
 void model_name_manager(struct model *m, uint32_t profile, const char *name)
 {
@@ -40,7 +41,40 @@ static bool suggests_sentinels(const struct model *m, const struct node *n)
 
 	if (n->watchers != FACT_UNKNOWN || n->info.role != ROLE_REPLICA || n->info.channels <= 0)
 		return false;
-	return !master || master->info_at_ms == 0 || master->info.channels > 0;
+	return node_answers(n) && (!master || master->info_at_ms == 0 || master->info.channels > 0);
+}
+
+bool manager_needs_publishes(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	return suggests_sentinels(m, n) && d && d->kind == KIND_REPLICATION &&
+	       (!n->publish_has_paused || n->info.master_link_up != 1);
+}
+
+bool manager_is_undecided(const struct model *m, const struct node *n)
+{
+	return manager_needs_publishes(m, n) && n->info.master_link_up != 1 &&
+	       !n->publish_has_paused && !n->publish_is_direct;
+}
+
+void manager_count_publishes(struct model *m, const struct observation *obs, struct node *n)
+{
+	bool is_unlinked = n->info.master_link_up != 1, had_paused = n->publish_has_paused;
+
+	if (!manager_needs_publishes(m, n))
+		return;
+	if (n->publish_calls_ms == 0 || n->publish_calls != obs->u.commands->publish_calls) {
+		n->publish_is_direct = is_unlinked && n->publish_was_unlinked;
+		n->publish_has_paused &= !n->publish_is_direct;
+		n->publish_calls = obs->u.commands->publish_calls;
+		n->publish_calls_ms = m->now_ms;
+		n->publish_was_unlinked = is_unlinked;
+	} else if (obs->sent_ms - n->publish_calls_ms >= HELLO_PAUSE_MS) {
+		n->publish_has_paused = true;
+	}
+	if (n->publish_has_paused != had_paused)
+		m->changed |= TOPIC_HEALTH;
 }
 
 /* Returns a name for Sentinels whose addresses redoubt may not read, or NULL. */
@@ -53,7 +87,7 @@ static const char *hidden_sentinels(const struct model *m, const struct deployme
 			return NULL;
 		if (n->watchers > 0 && refuses_subscription(n))
 			name = "Sentinel";
-		else if (!name && suggests_sentinels(m, n))
+		else if (!name && suggests_sentinels(m, n) && !n->publish_has_paused)
 			name = "a suspected Sentinel";
 	}
 	return name;

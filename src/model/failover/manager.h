@@ -3,6 +3,10 @@
  * such as Pacemaker or keepalived. The operator names it, or redoubt recognises Pacemaker. Sentinels
  * count as one if redoubt's user may not subscribe to the channel that would name them.
  *
+ * Without PUBSUB NUMSUB, subscribers only suggest Sentinels. Each Sentinel also publishes on every
+ * replica every 2 s, whereas an application's messages arrive through the master. So a pause in a
+ * replica's PUBLISH calls ends the suspicion, until a call arrives while its link is down.
+ *
  * A manager runs beside ordinary servers, so all checks apply. A provider (server_kind.h) differs:
  * its servers follow rules that redoubt does not know.
  */
@@ -20,6 +24,12 @@ const char *deployment_manager(const struct model *m, const struct deployment *d
 const char *group_manager(const struct model *m, const struct group *g);
 /* True if d has a manager other than hidden Sentinels. */
 bool deployment_has_manager_tool(const struct model *m, const struct deployment *d);
+/* True if the commandstats of n can confirm or end a suspicion of Sentinels. */
+bool manager_needs_publishes(const struct model *m, const struct node *n);
+/* True if n has lost its master, and a few more polls will decide that suspicion. */
+bool manager_is_undecided(const struct model *m, const struct node *n);
+/* Applies a reply to INFO commandstats. */
+void manager_count_publishes(struct model *m, const struct observation *obs, struct node *n);
 
 /*
  * True if INFO f is from a replica that Pacemaker holds without a master. Its resource agent then

@@ -10,6 +10,7 @@
 #include "model/route.h"
 #include "model/store.h"
 #include "output/output_verdicts.h"
+#include "tests/unit/helpers/client_lines.h"
 #include "tests/unit/helpers/plan_steps.h"
 
 static struct world managed(struct world w)
@@ -321,6 +322,52 @@ static void subscribers_of_replicas_alone_are_no_sentinels(void **state)
 	world_end(&w);
 }
 
+/* Polls the replica's commandstats for five seconds, with `step` new calls in every second one. */
+static void poll_publishes(struct world *w, int *calls, int step)
+{
+	for (int i = 0; i < 5; i++) {
+		char text[96];
+
+		*calls += i % 2 == 0 ? step : 0;
+		text_format(text, sizeof(text),
+			    "# Commandstats\r\ncmdstat_publish:calls=%d,usec=9\r\n", *calls);
+		apply_text_reply(w, NEW, ASK_COMMANDS, NULL, REPLY_STRING, text);
+		w->now += 1000;
+	}
+}
+
+static void suspicion_lasts_only_while_someone_publishes_on_the_replica(void **state)
+{
+	struct world w = subscribed_world(1);
+	int calls = 40;
+
+	(void)state;
+	assert_true(manager_is_undecided(w.m, node_at(&w, NEW)));
+	poll_publishes(&w, &calls, 1);
+	assert_non_null(deployment_manager(w.m, only_deployment(&w)));
+	assert_false(manager_is_undecided(w.m, node_at(&w, NEW)));
+	poll_publishes(&w, &calls, 0);
+	assert_null(deployment_manager(w.m, only_deployment(&w)));
+	poll_publishes(&w, &calls, 1);
+	assert_non_null(deployment_manager(w.m, only_deployment(&w)));
+	world_end(&w);
+}
+
+static void replicated_messages_do_not_renew_the_suspicion(void **state)
+{
+	struct world w = subscribed_world(1);
+	int calls = 40;
+
+	(void)state;
+	poll_publishes(&w, &calls, 0);
+	node_get(w.m, id_at(&w, NEW))->info.master_link_up = 1;
+	poll_publishes(&w, &calls, 100);
+	node_get(w.m, id_at(&w, NEW))->info.master_link_up = 0;
+	poll_publishes(&w, &calls, 0);
+	assert_null(deployment_manager(w.m, only_deployment(&w)));
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -338,6 +385,8 @@ int main(void)
 	    cmocka_unit_test(dead_master_is_not_reached_through_an_address_that_has_moved),
 	    cmocka_unit_test(unreadable_channel_makes_sentinels_a_manager),
 	    cmocka_unit_test(subscribers_of_replicas_alone_are_no_sentinels),
+	    cmocka_unit_test(suspicion_lasts_only_while_someone_publishes_on_the_replica),
+	    cmocka_unit_test(replicated_messages_do_not_renew_the_suspicion),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
