@@ -25,6 +25,7 @@
 #include "analysis/replication/redundancy.h"
 #include "model/change.h"
 #include "model/cluster/cluster_state.h"
+#include "model/cluster/masterless.h"
 #include "analysis/reach/cause.h"
 #include "model/alias.h"
 #include "analysis/reach/access.h"
@@ -207,6 +208,7 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 			failovers_expire(m);
 	}
 	stale_replicas_update(m);
+	masterless_join_upstreams(m);
 	relations_update(m);
 	regroup_all(m);
 	client_endpoints_update(m);

@@ -12,6 +12,7 @@
 #include "analysis/state/transition.h"
 #include "model/change.h"
 #include "model/cluster/bus_reports.h"
+#include "model/cluster/cluster_state.h"
 #include "model/majority.h"
 #include "model/store.h"
 
@@ -62,7 +63,13 @@ const struct node *cluster_voter_of(const struct model *m, const struct group *g
 {
 	const struct node *n = model_node(m, g->master_id);
 
-	return n && n->member && n->member->slot_count > 0 ? n : NULL;
+	if (!node_has_slots(n))
+		return NULL;
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+
+	/* A master that has lost its nodes.conf claims the slots of its keys, but no peer knows it. */
+	return d->cluster && d->cluster->lost_owner_slots > 0 && cluster_node_is_alone(d, n) ? NULL
+											     : n;
 }
 
 /* An owner without an address is no node of the model, but it still counts toward the majority. */

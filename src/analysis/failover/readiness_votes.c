@@ -470,7 +470,8 @@ void prove_cluster_voters(struct readiness_ctx *w)
 	const struct node *master = model_node(w->m, w->g->master_id);
 	const struct node *replica =
 	    w->f.count > 0 ? model_node(w->m, w->f.replicas[0].node_id) : NULL;
-	bool is_up = node_has_slots(master) && node_counts_for_failover(w->m, master);
+	bool is_voter = cluster_voter_of(w->m, w->g) != NULL;
+	bool is_up = is_voter && node_counts_for_failover(w->m, master);
 	struct cluster_votes v = cluster_votes_shared(w->m, w->d);
 
 	if (!is_up && replica)
@@ -478,7 +479,7 @@ void prove_cluster_voters(struct readiness_ctx *w)
 	size_t others = v.voting > 0 ? v.voting - 1 : 0, up = v.up - is_up;
 
 	text_format(w->voters, sizeof(w->voters), "%zu of %zu other masters up", up, others);
-	if (!node_has_slots(master)) {
+	if (!is_voter) {
 		READINESS_REASON(w, NULL, PROBLEM_NO_SLOTS);
 	} else if (up < v.needed) {
 		w->r->by_hand = v.up >= v.needed;

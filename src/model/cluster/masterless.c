@@ -32,3 +32,40 @@ bool masterless_correct_role(const struct model *m, const struct node *n, struct
 	f->master_link_down_s = -1;
 	return true;
 }
+
+/* Returns the deployment of n's upstream, if that is a cluster node that knows only itself. */
+static struct deployment *lone_upstream(struct model *m, const struct node *n)
+{
+	const struct node *upstream = node_by_addr(m, &n->info.master);
+	struct deployment *d = upstream ? deployment_get(m, upstream->deployment_id) : NULL;
+
+	if (!d || d->kind != KIND_CLUSTER || d->member_count != 1 || !node_answers(upstream))
+		return NULL;
+	return strcmp(upstream->info.replid, n->info.replid) == 0 ? d : NULL;
+}
+
+static void join_upstream(struct model *m, struct deployment *d)
+{
+	m->scope = d->profile;
+	FOR_EACH_NODE(n, m, d->id) {
+		struct deployment *lone =
+		    node_replicates_lost_owner(m, n) && n->info.master_link_up == 1
+			? lone_upstream(m, n)
+			: NULL;
+
+		if (lone && lone != d) {
+			deployment_absorb(m, d, lone);
+			return;
+		}
+	}
+}
+
+void masterless_join_upstreams(struct model *m)
+{
+	for (size_t i = 0; m->rules >= RULES_1_8 && i < m->deployment_count; i++) {
+		struct deployment *d = m->deployments[i];
+
+		if (!d->gone && d->cluster && d->cluster->lost_owner_slots > 0)
+			join_upstream(m, d);
+	}
+}

@@ -11,5 +11,10 @@ bool node_replicates_lost_owner(const struct model *m, const struct node *n);
  * knows its master's address (cluster.c:clusterCron). Corrects that in its INFO f, and returns true.
  */
 bool masterless_correct_role(const struct model *m, const struct node *n, struct info_facts *f);
+/*
+ * A master that has lost its nodes.conf lists nobody, and nobody lists it. Joins it to its cluster
+ * if such a replica is linked to it. Call on each tick.
+ */
+void masterless_join_upstreams(struct model *m);
 
 #endif

@@ -104,6 +104,38 @@ static void failed_owner_without_an_address_is_reported_and_counted(void **state
 	world_end(&w);
 }
 
+/* It has loaded its keys, and claims their slot. Only its replica's link leads to it. */
+static void target_without_nodes_conf_joins_its_cluster_without_a_vote(void **state)
+{
+	struct world w = world_new();
+	struct cluster_votes votes;
+	struct observation o;
+
+	(void)state;
+	link_state(&w, target(&w, 7003), LINK_UP, NULL);
+	info_master_as(&w, id_at(&w, 7003), "cluster", 7003, 100, "");
+	cluster_nodes(&w, 7003, LINE_MASTER(CID("7777"), 7003, "myself,", "", 0, " 12000"));
+	o = observe(&w, ASK_CLUSTER_INFO, id_at(&w, 7003));
+	o.u.cluster_info = &(struct cluster_info_facts){.known_nodes = 1, .size = 1};
+	apply(&w, &o);
+	link_state(&w, target(&w, 7001), LINK_UP, NULL);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C("") REPLICA_C(""));
+	cluster_info(&w, 7001, true, 3);
+	link_up(&w, 7002);
+	link_up(&w, 7006);
+	info_replica_as(&w, id_at(&w, 7006), "cluster", 7006, HOST, 7003, 100, CUT_OFF);
+	tick(&w, 1000);
+	assert_int_not_equal(node_at(&w, 7003)->deployment_id, node_at(&w, 7001)->deployment_id);
+	info_replica_as(&w, id_at(&w, 7006), "cluster", 7006, HOST, 7003, 100, INFO_LINKED);
+	tick(&w, 1000);
+	assert_int_equal(node_at(&w, 7003)->deployment_id, node_at(&w, 7001)->deployment_id);
+	assert_has(line_of(&w).todo, "promote 7006");
+	cluster_votes_of(w.m, only_deployment(&w), NULL, &votes);
+	assert_int_equal(votes.up, 2);
+	world_end(&w);
+}
+
 /* It replicates from nobody, so its INFO says role:master. */
 static void restarted_replica_of_master_without_address_is_promoted(void **state)
 {
@@ -269,6 +301,7 @@ int main(void)
 	    cmocka_unit_test(shard_with_one_promotable_replica_is_healthy),
 	    cmocka_unit_test(master_without_nodes_conf_needs_forced_failover),
 	    cmocka_unit_test(failed_owner_without_an_address_is_reported_and_counted),
+	    cmocka_unit_test(target_without_nodes_conf_joins_its_cluster_without_a_vote),
 	    cmocka_unit_test(restarted_replica_of_master_without_address_is_promoted),
 	    cmocka_unit_test(restarted_replica_with_data_is_preferred_to_an_empty_one),
 	    cmocka_unit_test(new_node_does_not_take_the_slots_of_a_dead_master),
