@@ -512,6 +512,18 @@ static bool receives_writes(const struct node *n, const struct info_facts *f)
 	return f->role == ROLE_REPLICA && f->master_link_up == 1 && !node_is_stale_replica(n);
 }
 
+static void follow_pause(const struct model *m, const struct node *n, const struct info_facts *f,
+			 struct copy_record *r)
+{
+	/* A write that follows a poll within the pause shows that somebody has ended it. */
+	if (m->now_ms - r->paused_ms > BACKUP_PAUSE_MS ||
+	    (f->role == ROLE_MASTER && n->info_at_ms > r->paused_ms + DEFAULT_UNSEEN_MS &&
+	     (r->changed_ms == m->now_ms || strcmp(f->paused_reason, "none") == 0)))
+		r->paused_ms = 0;
+	if (r->paused_ms != 0 && f->role == ROLE_MASTER)
+		r->pause_to_ms = m->now_ms;
+}
+
 static void update_own(const struct model *m, const struct node *n, const struct info_facts *f,
 		       struct copy_record *r)
 {
@@ -537,13 +549,7 @@ static void update_own(const struct model *m, const struct node *n, const struct
 	else if (n->info_at_ms != 0 && n->info.aof_enabled == 0 && f->aof_enabled == 1 &&
 		 continues && (f->role == ROLE_MASTER || n->info.master_link_up == 1))
 		r->rewrites_needed = node_settings_of(n)->role_commands.rewrites + 1;
-	/* A write that follows a poll within the pause shows that somebody has ended it. */
-	if (m->now_ms - r->paused_ms > BACKUP_PAUSE_MS ||
-	    (f->role == ROLE_MASTER && n->info_at_ms > r->paused_ms + DEFAULT_UNSEEN_MS &&
-	     (r->changed_ms == m->now_ms || strcmp(f->paused_reason, "none") == 0)))
-		r->paused_ms = 0;
-	if (r->paused_ms != 0 && f->role == ROLE_MASTER)
-		r->pause_to_ms = m->now_ms;
+	follow_pause(m, n, f, r);
 	if (upstream)
 		learn_from_master(&r->held, &upstream->copy.held,
 				  offset_of(f) > offset_of(&n->info));
