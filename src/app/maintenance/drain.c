@@ -53,7 +53,16 @@ static void fail_switchover(struct app *app, struct drain_switchover *switchover
 	close_action(app, switchover);
 }
 
-/* Chooses another replica if the planned replica is no longer ready. */
+/* A cluster moves replicas by itself during a drain. A switchover's old master announces its new
+ * role only with its next ping, so the new master can seem to have no replica for more than 5 s. A
+ * shard with two then gives one away (cluster_legacy.c:clusterHandleSlaveMigration). */
+static bool has_migrated(const struct model *m, const struct drain_switchover *switchover)
+{
+	const struct node *to = model_node(m, switchover->to_id);
+	return to && to->group_id != 0 && to->group_id != switchover->group_id;
+}
+
+/* Chooses another replica if the planned replica has migrated or is no longer ready. */
 static void replan_switchover(const struct app *app, const struct drain *d,
 			      struct drain_switchover *switchover)
 {
@@ -61,7 +70,8 @@ static void replan_switchover(const struct app *app, const struct drain *d,
 	struct host_switchover *now = NULL;
 	const struct node *to = model_node(app->model, switchover->to_id);
 	char why[SENTENCE_BYTES];
-	if (d->is_return || (to && host_replica_is_ready(app->model, to, why, sizeof(why))))
+	bool is_ready = to && host_replica_is_ready(app->model, to, why, sizeof(why));
+	if (d->is_return || (is_ready && !has_migrated(app->model, switchover)))
 		return;
 	size_t count = host_by_name(app->model, d->host, &h)
 			   ? host_plan_switchovers(app->model, &h, app_now_ms(app), &now)
@@ -81,6 +91,11 @@ static void open_failover(struct app *app, const struct drain *d,
 			  struct drain_switchover *switchover)
 {
 	replan_switchover(app, d, switchover);
+	if (has_migrated(app->model, switchover)) {
+		fail_switchover(app, switchover,
+				"the planned replica now has another master; nothing was sent");
+		return;
+	}
 	const struct action_context on = drain_context(switchover);
 	switchover->stage = MOVE_RUNS;
 	switchover->action = app_action_open(app, &action_failover, &on);

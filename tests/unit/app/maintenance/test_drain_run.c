@@ -285,6 +285,27 @@ static void each_switchover_starts_from_a_current_poll(void **state)
 	rig_end("maintenance/drain_outdated");
 }
 
+/* After a switchover, a shard seems to have no replica for seconds, so another gives one away. */
+static void the_planned_replica_may_migrate_to_another_shard(void **state)
+{
+	(void)state;
+	for (int has_other = 1; has_other >= 0; has_other--) {
+		struct app *app = plan_drain(KIND_CLUSTER, "the candidate has migrated")->app;
+		const struct drain_switchover *planned = app->drain->moves;
+		int gone = planned->to.port == 7002 ? NEW : OTHER, left = gone == NEW ? OTHER : NEW;
+
+		outage_replicaof(&rig.o, gone, VOTER);
+		if (!has_other)
+			outage_fail(&rig.o, left, IS_STOPPED);
+		rig_pass(8000);
+		run_plan(app);
+		assert_int_equal(rig.o.master, has_other ? left : OLD);
+		if (!has_other)
+			assert_non_null(strstr(planned->text, "now has another master"));
+	}
+	rig_end(NULL);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -295,6 +316,7 @@ int main(void)
 	    RIG_TEST(a_dashboard_follows_the_host_until_its_masters_are_home),
 	    RIG_TEST(a_drain_waits_for_a_save_and_for_the_endpoint),
 	    RIG_TEST(each_switchover_starts_from_a_current_poll),
+	    RIG_TEST(the_planned_replica_may_migrate_to_another_shard),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
