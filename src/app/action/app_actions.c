@@ -21,7 +21,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 
-#define NEW_MASTER_POLL_MS    200
+#define MEMBER_POLL_MS        200
 #define SENTINEL_ALLOWANCE_MS 20000 /* a blocked name lookup, with the resolver's retries */
 
 const char *app_refusal(const struct app *app, uint32_t deployment_id)
@@ -91,16 +91,19 @@ static void follow_roles(struct app *app)
 		watch_follow_roles(app->watch, of, count);
 }
 
-/* A standalone switchover ends with an INFO of the new master that counts the full resyncs. */
-static void poll_new_master(struct app *app, const struct action *a)
+/* A standalone switchover ends with an INFO of the new master that counts the full resyncs. The
+ * verdicts that follow it also need the new roles of the other members. */
+static void poll_members(struct app *app, const struct action *a)
 {
-	const struct node *n = model_node(app->model, a->new_master_id);
-	if (n == NULL || !switchover_is_standalone(a) || a->suspended || action_is_over(a))
+	const struct node *master = model_node(app->model, a->new_master_id);
+	if (master == NULL || !switchover_is_standalone(a) || a->suspended || action_is_over(a))
 		return;
 	const struct steps *steps = a->switchover->steps;
-	if (steps->rejoined && steps->full_syncs == FACT_UNKNOWN &&
-	    clock_mono_ms() - n->info_at_ms >= NEW_MASTER_POLL_MS)
-		watch_poll_node(app->watch, n->id);
+	if (!steps->rejoined || steps->full_syncs != FACT_UNKNOWN)
+		return;
+	FOR_EACH_MEMBER(n, app->model, model_group(app->model, master->group_id))
+		if (clock_mono_ms() - n->info_at_ms >= MEMBER_POLL_MS)
+			watch_poll_node(app->watch, n->id);
 }
 
 /* A timeout would discard the reply that a failover waits for. */
@@ -135,7 +138,7 @@ static void follow_slot(struct app *app, struct app_action *slot)
 	if (app_action_update_dialog(app, slot))
 		app_redraw(app);
 	extend_timeouts(app, slot->action);
-	poll_new_master(app, slot->action);
+	poll_members(app, slot->action);
 	app_keeping_follow(app, slot);
 	preflight_find_rival(app, slot->action);
 	supervisor_prepare(slot->supervisor);

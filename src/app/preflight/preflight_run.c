@@ -30,7 +30,7 @@
 
 #define RIVAL_FORMAT "%s is already changing %s"
 
-enum request { REQUEST_NAME, REQUEST_INFO, REQUEST_CLIENTS, REQUEST_SLOTS };
+enum request { REQUEST_NAME, REQUEST_INFO, REQUEST_CLIENTS, REQUEST_SLOTS, REQUEST_PROBE };
 
 struct peer {
 	struct preflight_run *run;
@@ -133,6 +133,14 @@ static void send_name(struct peer *p)
 		SEND(p, REQUEST_NAME, "CLIENT", "SETNAME", name);
 }
 
+/* The probe can outlast the start of the write pause, when unnamed clients count as applications. */
+static void name_probe(struct link *probe)
+{
+	const char *const hello[] = {"HELLO", "2", "SETNAME", POLL_CLIENT_NAME};
+
+	link_ask_argv(probe, 4, hello, REQUEST_NAME);
+}
+
 static void renew_lock(struct preflight_run *run)
 {
 	for (size_t i = 0; i < run->count; i++)
@@ -195,8 +203,9 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 
 	(void)q, (void)arg, (void)failure, (void)sent_us, (void)recv_us;
 	if (l == p->run->probe) {
-		p->run->probe_state =
-		    reply && reply->type != REPLY_ERROR ? PROBE_READY : PROBE_UNAVAILABLE;
+		if (tag == REQUEST_PROBE)
+			p->run->probe_state =
+			    reply && reply->type != REPLY_ERROR ? PROBE_READY : PROBE_UNAVAILABLE;
 		return;
 	}
 	p->pending--;
@@ -224,6 +233,8 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 		return;
 	if (l == p->run->probe) {
 		p->run->probe_state = state == LINK_UP ? PROBE_READY : PROBE_UNAVAILABLE;
+		if (state == LINK_UP)
+			name_probe(l);
 		return;
 	}
 	p->has_failed = state != LINK_UP;
@@ -269,7 +280,7 @@ static void start_round(struct preflight_run *run)
 		if (p == run->master && n->member && run->action->kind == &action_failover)
 			SEND(p, REQUEST_SLOTS, "CLUSTER", "NODES");
 	}
-	if (run->probe_state == PROBE_READY && link_ask_argv(run->probe, 3, publish, 0))
+	if (run->probe_state == PROBE_READY && link_ask_argv(run->probe, 3, publish, REQUEST_PROBE))
 		run->probe_state = PROBE_PENDING;
 }
 

@@ -1,4 +1,5 @@
 /* What a confirmed switchover waits for, and how two operators keep out of each other's way. */
+#include "model/clients/client_list.h"
 #include "tests/unit/helpers/outage_seams.h"
 
 #define SAVES                                                                                      \
@@ -237,10 +238,50 @@ static void an_operator_proceeds_or_cancels(void **state)
 	rig_end("preflight/attended");
 }
 
+/* CLUSTER FAILOVER would now replace the master of another shard. */
+static void a_candidate_that_has_migrated_is_not_promoted(void **state)
+{
+	(void)state;
+	rig_start(KIND_CLUSTER);
+	struct rig_process *p = spawn_until_confirmed();
+
+	outage_replicaof(&rig.o, NEW, VOTER);
+	rig.servers[OLD].info = NULL;
+	assert_false(rig_until_change(1, p));
+	rig_end(NULL);
+}
+
+static int named_probes, unnamed_probes;
+
+static bool count_probes(struct rig_command *c)
+{
+	if (strcmp(c->argv[0], "PUBLISH") != 0)
+		return false;
+	if (strcmp(c->from->name, POLL_CLIENT_NAME) == 0)
+		named_probes++;
+	else
+		unnamed_probes++;
+	return false;
+}
+
+/* Without a name it would count as an application, whose return the switchover waits for. */
+static void the_probe_for_a_pause_has_a_name(void **state)
+{
+	(void)state;
+	rig_start(KIND_REPLICATION);
+	rig.serve = count_probes;
+	run_until_it_starts(RIG_SWITCHOVER);
+	assert_int_equal(unnamed_probes, 0);
+	assert_true(named_probes > 0);
+	rig_end(NULL);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    RIG_TEST(a_script_waits_for_a_busy_server),
+	    RIG_TEST(the_probe_for_a_pause_has_a_name),
+	    RIG_TEST(a_candidate_that_has_migrated_is_not_promoted),
 	    RIG_TEST(changes_during_the_wait_end_it),
 	    RIG_TEST(an_operator_yields_to_another),
 	    RIG_TEST(an_operator_proceeds_or_cancels),
