@@ -90,21 +90,23 @@ static bool may_be_host(const struct settings *cli, const char *name)
 	       resolver_knows(name);
 }
 
-/* True if every target is the name of a deployment, and none is a host. */
-static bool targets_are_names(struct options *o)
+/* True if every target is the name of a deployment. Refuses a name that could also mean a host: a
+ * wrong guess would drop the deployment's read-only, or send a password to the wrong server. */
+static bool targets_are_names(const struct options *o, struct buf *err)
 {
 	const struct word_list *names = &o->bare_targets;
 	bool all = names->count > 0 && names->count == o->cli.target_count &&
 		   !lacks_any(&o->config, names);
 
-	for (size_t i = 0; all && i < names->count; i++)
-		all = !may_be_host(&o->cli, names->words[i]);
-	for (size_t i = 0; !all && i < names->count; i++)
-		if (find_deployment(&o->config, names->words[i]))
-			buf_addf(
-			    new_note(o),
-			    "%s is used as a host name; for the deployment, use --deployment %s",
-			    names->words[i], names->words[i]);
+	for (size_t i = 0; i < names->count; i++) {
+		const char *name = names->words[i];
+
+		if (!find_deployment(&o->config, name) || (all && !may_be_host(&o->cli, name)))
+			continue;
+		buf_addf(err, "%s can mean a deployment or a host: use --deployment %s, or %s:%d",
+			 name, name, name, DEFAULT_PORT);
+		return false;
+	}
 	return all;
 }
 
@@ -133,8 +135,10 @@ static void include(struct config *c, const struct word_list *names, struct buf 
 static void select_deployments(struct options *o, struct buf *err)
 {
 	struct config *c = &o->config;
-	bool by_targets = targets_are_names(o);
+	bool by_targets = targets_are_names(o, err);
 
+	if (err->len > 0)
+		return;
 	while (by_targets && o->cli.target_count > 0)
 		target_done(&o->cli.targets[--o->cli.target_count]);
 	o->selects_by_name = by_targets || o->deployments.count > 0;

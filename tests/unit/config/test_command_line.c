@@ -112,7 +112,8 @@ static void deployments_are_selected_by_name(void **state)
 	expect("--deployment two --deployment one", "a:6379", NULL);
 	expect("--deployment three", "three is not configured; choose from one, two", NULL);
 	expect("one --map one=h", "use --deployment one", "[deployment one]");
-	expect("one --proxy socks5://p", "targets = one:6379", "[deployment one]");
+	expect("one --proxy socks5://p", "use --deployment one", "targets");
+	expect("one:6379 --proxy socks5://p", "targets = one:6379", "[deployment one]");
 }
 
 static void options_override_the_file(void **state)
