@@ -119,6 +119,12 @@ const struct group *model_group(const struct model *m, uint32_t id)
 	return group_get(m, id);
 }
 
+const struct group *model_monitored_group(const struct model *m, uint32_t deployment_id, const char *name)
+{
+	struct deployment *d = deployment_get(m, deployment_id);
+	return d != NULL && d->kind == KIND_SENTINEL ? group_find(d, name) : NULL;
+}
+
 uint64_t group_revision(const struct model *m, const struct group *g)
 {
 	return 1 + (g->member_change > m->state_change ? g->member_change : m->state_change);

@@ -872,6 +872,8 @@ const struct node *model_node(const struct model *m, uint32_t id);  /* follows m
 uint32_t model_node_resolve(const struct model *m, uint32_t id);    /* follows merges; 0 if gone */
 const struct deployment *model_deployment(const struct model *m, uint32_t id);
 const struct group *model_group(const struct model *m, uint32_t id);
+/* Finds a master by the name that its Sentinels use. NULL for any other kind of deployment. */
+const struct group *model_monitored_group(const struct model *m, uint32_t deployment_id, const char *name);
 /* Grows with each observation of a member of g, and with any change of the model other than of numbers. Never 0. */
 uint64_t group_revision(const struct model *m, const struct group *g);
 /* The other group that has g's master: Sentinels were told to watch one address under two names. NULL:

@@ -166,11 +166,11 @@ static const struct deployment *followed_deployment(const struct action *a, cons
 static const struct group *followed_group(struct action *a, const struct model *m)
 {
 	const struct node *n = model_node(m, a->master_id);
-	const struct deployment *d = n != NULL ? model_deployment(m, n->deployment_id) : NULL;
 	const struct group *g = model_group(m, a->on.group_id);
-	for (size_t i = 0; g == NULL && d != NULL && d->kind == KIND_SENTINEL && i < d->group_count; i++)
-		if (strcmp(d->groups[i]->name, a->subject) == 0)
-			a->on.group_id = (g = d->groups[i])->id;
+	if (g == NULL && n != NULL)
+		g = model_monitored_group(m, n->deployment_id, a->subject);
+	if (g != NULL)
+		a->on.group_id = g->id;
 	return g;
 }
 

@@ -186,11 +186,8 @@ static uint32_t group_of(const struct model *m, const struct observation *obs)
 	if (n == NULL || !n->is_sentinel)
 		return n != NULL ? n->group_id : 0;
 	const char *name = obs->question == ASK_MESSAGE ? obs->u.message->master_name : obs->arg;
-	const struct deployment *d = model_deployment(m, n->deployment_id);
-	for (size_t i = 0; name != NULL && d != NULL && i < d->group_count; i++)
-		if (strcmp(d->groups[i]->name, name) == 0)
-			return d->groups[i]->id;
-	return 0;
+	const struct group *g = name != NULL ? model_monitored_group(m, n->deployment_id, name) : NULL;
+	return g != NULL ? g->id : 0;
 }
 
 void app_actions_follow_poll(struct app *app, const struct observation *poll)

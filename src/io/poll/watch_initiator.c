@@ -55,12 +55,8 @@ static bool has_master_named(const struct entry *e, const char *master)
 {
 	const struct model *m = e->watch->config.model;
 	const struct node *n = model_node(m, e->id);
-	const struct deployment *d = n ? model_deployment(m, n->deployment_id) : NULL;
 
-	for (size_t i = 0; d && i < d->group_count; i++)
-		if (strcmp(d->groups[i]->name, master) == 0)
-			return true;
-	return false;
+	return n && model_monitored_group(m, n->deployment_id, master);
 }
 
 /* False for the deliberately invalid commands with which a dialog tests ACL permissions. */
