@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "base/hash_table.h"
 #include "base/mem.h"
 #include "io/recording/reply_cache.h"
 #include "io/redis/reply.h"
@@ -11,7 +10,7 @@
 #define INFO_MAX_BYTES    262144
 #define MESSAGES          512
 #define MESSAGE_MAX_BYTES 2048
-#define SPARE_SERVERS     64 /* servers that have left are removed in batches of this size */
+#define SPARE_SERVERS     64 /* servers that have left are removed once in so many ids */
 
 struct packed_info {
 	const struct buf *pattern; /* NULL: there is no reply */
@@ -20,9 +19,7 @@ struct packed_info {
 };
 
 struct server {
-	uint32_t node_id;
 	struct packed_info full, brief;
-	UT_hash_handle hh;
 };
 
 struct message {
@@ -32,7 +29,8 @@ struct message {
 };
 
 struct last_replies {
-	struct server *servers;
+	struct server *servers; /* by node id */
+	size_t server_count, server_cap;
 	struct reply_patterns full_patterns, brief_patterns;
 	struct buf scratch;
 	struct message messages[MESSAGES]; /* a ring */
@@ -47,21 +45,12 @@ struct last_replies *last_replies_new(void)
 /* Without a model, removes all servers. */
 static void remove_departed(struct last_replies *r, const struct model *m)
 {
-	struct server *next = r->servers;
-
-	HASH_CLEAR(hh, r->servers);
-	while (next) {
-		struct server *s = next;
-
-		next = s->hh.next;
-		if (m && model_node(m, s->node_id) &&
-		    model_node_resolve(m, s->node_id) == s->node_id) {
-			HASH_ADD(hh, r->servers, node_id, sizeof(s->node_id), s);
+	for (uint32_t id = 0; id < r->server_count; id++) {
+		if (m && model_node(m, id) && model_node_resolve(m, id) == id)
 			continue;
-		}
-		buf_free(&s->full.bytes);
-		buf_free(&s->brief.bytes);
-		free(s);
+		buf_free(&r->servers[id].full.bytes);
+		buf_free(&r->servers[id].brief.bytes);
+		r->servers[id] = (struct server){0};
 	}
 }
 
@@ -70,6 +59,7 @@ void last_replies_free(struct last_replies *r)
 	if (!r)
 		return;
 	remove_departed(r, NULL);
+	free(r->servers);
 	for (size_t i = 0; i < MESSAGES; i++)
 		buf_free(&r->messages[i].resp);
 	reply_patterns_clear(&r->full_patterns);
@@ -78,26 +68,14 @@ void last_replies_free(struct last_replies *r)
 	free(r);
 }
 
-static struct server *find_server(const struct last_replies *r, uint32_t node_id)
-{
-	struct server *s;
-
-	HASH_FIND(hh, r->servers, &node_id, sizeof(node_id), s);
-	return s;
-}
-
 static struct server *obtain_server(struct last_replies *r, const struct model *m, uint32_t node_id)
 {
-	struct server *s = find_server(r, node_id);
-
-	if (s)
-		return s;
-	if (HASH_COUNT(r->servers) > model_node_count(m) + SPARE_SERVERS)
+	if (node_id >= r->server_count &&
+	    (node_id + 1) / SPARE_SERVERS > r->server_count / SPARE_SERVERS)
 		remove_departed(r, m);
-	s = mem_alloc(sizeof(*s));
-	s->node_id = node_id;
-	HASH_ADD(hh, r->servers, node_id, sizeof(s->node_id), s);
-	return s;
+	while (r->server_count <= node_id)
+		*MEM_APPEND(r->servers, r->server_count, r->server_cap) = (struct server){0};
+	return &r->servers[node_id];
 }
 
 static void pack(struct last_replies *r, struct reply_patterns *patterns, struct packed_info *info,
@@ -148,11 +126,11 @@ void last_replies_add(struct last_replies *r, const struct model *m, const struc
 static const struct packed_info *info_for(const struct last_replies *r,
 					  const struct reply_slot *slot)
 {
-	const struct server *s = find_server(r, slot->node_id);
-
-	if (s && slot->question == ASK_INFO)
-		return &s->full;
-	return s && slot->question == ASK_INFO_BRIEF ? &s->brief : NULL;
+	if (slot->node_id >= r->server_count)
+		return NULL;
+	if (slot->question == ASK_INFO)
+		return &r->servers[slot->node_id].full;
+	return slot->question == ASK_INFO_BRIEF ? &r->servers[slot->node_id].brief : NULL;
 }
 
 void last_replies_fill(const struct last_replies *r, struct reply_slot *slot, int64_t until_ms,
