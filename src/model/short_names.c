@@ -8,6 +8,7 @@
 #include "base/hash.h"
 #include "base/loopback.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/short_hosts.h"
 #include "base/string_map.h"
 #include "base/text.h"
@@ -48,6 +49,7 @@ struct name_table {
 	const char **synonyms;         /* the forms of one server or host, separated by blanks */
 	size_t synonym_count, synonym_cap;
 	struct string_map *by_form; /* index into synonyms, plus 1 */
+	struct name_widths widths;
 	struct arena texts;
 };
 
@@ -390,6 +392,16 @@ static void table_free(struct name_table *t)
 	free(t);
 }
 
+static void measure_names(struct name_table *t)
+{
+	for (const struct server *s = t->servers; s < t->servers + t->count; s++) {
+		int *widest = s->is_sentinel ? &t->widths.sentinel : &t->widths.data_node;
+
+		if (!s->has_left)
+			*widest = max_int(*widest, text_width(s->label ? s->label : s->name));
+	}
+}
+
 static struct name_table *table_of(const struct model *m, struct deployment *d)
 {
 	if (d->names && d->names->change == m->change)
@@ -404,6 +416,7 @@ static struct name_table *table_of(const struct model *m, struct deployment *d)
 		name_servers(d->names);
 		resolve_conflicts(d->names, m, d->id);
 		list_synonyms(d->names);
+		measure_names(d->names);
 	}
 	d->names->change = m->change;
 	return d->names;
@@ -441,6 +454,13 @@ static const struct server *find_server(const struct model *m, uint32_t deployme
 	struct deployment *d = deployment_get(m, deployment_id);
 
 	return d ? server_at(table_of(m, d), address) : NULL;
+}
+
+struct name_widths short_name_widths(const struct model *m, uint32_t deployment_id)
+{
+	struct deployment *d = deployment_get(m, deployment_id);
+
+	return d ? table_of(m, d)->widths : (struct name_widths){0};
 }
 
 const char *node_short_name(const struct model *m, const struct node *n)

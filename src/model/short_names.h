@@ -19,6 +19,12 @@
 
 #define FORMER_MEMBERS_MAX 256
 
+/* The columns that the longest name of each kind needs. */
+struct name_widths {
+	int data_node, sentinel;
+};
+struct name_widths short_name_widths(const struct model *m, uint32_t deployment_id);
+
 const char *node_short_name(const struct model *m, const struct node *n);
 /* Returns the node's configured host, or else the short form of the host in its address. */
 const char *node_short_host(const struct model *m, const struct node *n);

@@ -9,6 +9,7 @@
 #include "analysis/failover/latest_failover.h"
 #include "base/mem.h"
 #include "base/port.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "analysis/endpoint/describe.h"
 #include "model/probe/probe.h"
@@ -361,13 +362,10 @@ static void rows_add(struct topology *t, const struct view_context *c, const str
 /* All servers count, with or without a row, so that no fault or failover moves a column. */
 static void measure_names(struct topology *t, const struct view_context *c)
 {
-	FOR_EACH_NODE(n, c->model, c->deployment_id) {
-		const char *name = node_short_name(c->model, n);
+	const struct name_widths widths = short_name_widths(c->model, c->deployment_id);
 
-		widen_to(&t->name_width, name, n->is_sentinel ? 2 : 4);
-		if (!n->is_sentinel)
-			widen_to(&t->server_width, name, 0);
-	}
+	t->name_width = max_int(t->name_width, max_int(widths.data_node + 4, widths.sentinel + 2));
+	t->server_width = max_int(t->server_width, widths.data_node);
 }
 
 /* Tries the forms in turn. A filter searches the whole trees, and a single tree is never folded. */
