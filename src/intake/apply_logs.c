@@ -202,7 +202,8 @@ static void apply_reboot(struct log_replay *r, struct logged_node *n)
 	if (!n->outage.sdown && !n->outage.odown &&
 	    (!n->back || e->at_ms - n->back->at_ms > TOGETHER_MS))
 		log_fact(r, IF_NO_MASTER, n, e,
-			 "master %s was down before its restart, not known for how long", n->name);
+			 "master %s was down before its restart, not known for how long", n->name)
+		    ->time = TIME_OR_EARLIER;
 }
 
 static void add_sentinel_fact(struct log_replay *r, struct logged_node *self)
@@ -272,9 +273,12 @@ static void apply_start(struct log_replay *r, struct logged_node *self)
 		self->stopped = self->stopped ? self->stopped : o->exit;
 		o->exit = NULL;
 	} else if (self->last) {
-		struct incident_fact *fact =
-		    log_fact(r, fault_of(self), self, r->e,
-			     "%s: stopped, and no shutdown is logged, as in a crash", self->name);
+		/* It may have been cut off at first, and have crashed later. */
+		struct incident_fact *fact = log_fact(
+		    r, fault_of(self), self, r->e, "%s: %s with no shutdown logged, as in a crash",
+		    self->name,
+		    self->down_fact != 0 || self->cause_fact != 0 ? "unreachable, then restarted"
+								  : "had stopped");
 
 		fact->time = TIME_OR_EARLIER;
 		detail = "no shutdown was logged";
@@ -354,9 +358,10 @@ static void apply_warning(struct log_replay *r, struct logged_node *self)
 			log_fact(r, IF_LINK, self, e, "%s %s", self->name, text);
 		return;
 	}
-	/* A replica logs these when its master fails or has no data to give. */
+	/* These follow when the other side of a link fails, or has no data to give. */
 	bool is_symptom = e->warning == WARN_HANDSHAKE || e->warning == WARN_NOT_READY ||
-			  e->warning == WARN_TRANSFER;
+			  e->warning == WARN_TRANSFER || e->warning == WARN_REPLICA_TIMEOUT ||
+			  e->warning == WARN_BACKLOG;
 
 	fact = log_fact(r, is_symptom ? IF_SYMPTOM : kinds[effect], self, e, "%s%s %s",
 			is_host ? "a server process on " : "",
@@ -599,6 +604,7 @@ static void follow_server(struct log_replay *r)
 	if (*last_id != 0 && *last_id != self->id && !self->last)
 		log_outages_move(r, &r->nodes[*last_id], self);
 	*last_id = self->id;
+	self->has_moved = false;
 }
 
 static void apply_entry(struct log_replay *r)

@@ -50,6 +50,7 @@ struct logged_node {
 	uint32_t named_id;     /* the master in this Sentinel's last event */
 	bool ends_as_master;   /* by its state, even if it was replaced */
 	enum fact_kind state;
+	bool has_moved;  /* its server has another address now */
 	bool is_unnamed; /* without an address */
 	bool is_listed;  /* a master or a Sentinel has logged its sync */
 	bool is_master, is_loading, is_too_stale;

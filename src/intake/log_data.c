@@ -244,8 +244,7 @@ static void note_overwrite(struct log_replay *r, struct logged_node *n, struct l
 		break;
 	case RESYNC_OF_FORMER_MASTER:
 		log_fact(r, IF_MAYBE_LOSS, n, d->full,
-			 "a full resync discarded any writes that only the former master %s had",
-			 n->name);
+			 "if the former master %s had unreplicated writes, they are lost", n->name);
 		break;
 	case RESYNC_FEWER_KEYS:
 		log_fact(r, IF_MAYBE_LOSS, n, d->keys,

@@ -178,6 +178,7 @@ static void note_promotion(struct log_replay *r)
 	struct failover_record *f = own_record(r, is_manual ? r->e : own_request(r)), *rival;
 
 	note(r, f, STEP_ROLE_MASTER, r->e);
+	evidence_of(r, f)->was_master = false;
 	if (f->leader_id == 0)
 		failover_finish(r->m, f, STEP_COUNT, ABORT_NONE);
 	for (size_t age = 0; f->kind == KIND_CLUSTER && (rival = failover_recent(r->m, age)); age++)
@@ -288,6 +289,9 @@ static void note_new_master(struct log_replay *r)
 	const struct logged_node *next = &r->nodes[r->about->id];
 	const struct failover_record *known;
 
+	/* A node that was down can learn of a failover late, and under an old address. */
+	if (next->has_moved)
+		return;
 	for (size_t age = 0; !f && fail && (known = failover_recent(r->m, age)); age++)
 		if (failover_replaced_ms(known) >= fail->at_ms &&
 		    (known->old_master_id == old->id || known->new_master_id == r->about->id))
@@ -507,7 +511,12 @@ static void update_record(struct log_replay *r, struct failover_record *f)
 
 	note_votes(r, f);
 	if (is_replaced && !evidence_of(r, f)->is_applied) {
+		const struct log_entry *last = r->nodes[f->new_master_id].last;
+
 		evidence_of(r, f)->is_applied = true;
+		evidence_of(r, f)->was_master = f->kind == KIND_SENTINEL && last &&
+						last->role == ROLE_MASTER &&
+						f->step_ms[STEP_ROLE_MASTER] == 0;
 		log_outages_replace(r, f->old_master_id, f->new_master_id);
 	}
 	if (f->old_master_id == r->self->id) {

@@ -26,6 +26,8 @@ static struct logged_node *writer_of(struct log_replay *r, const struct log_entr
 static void set_state(struct log_replay *r, struct logged_node *n, enum fact_kind kind,
 		      const char *text, const struct logged_node *master)
 {
+	if (n->has_moved && text[0])
+		return;
 	struct incident_fact *f = log_fact(r, kind, n, r->e, "%s%s%s", text[0] ? n->name : "", text,
 					   master ? master->name : "");
 
@@ -46,12 +48,13 @@ static void add_outage(struct log_replay *r, enum fact_kind kind, struct logged_
 	/* Syslog has whole seconds. */
 	int64_t ms = to_ms - from->at_ms -
 		     (from->warning >= WARN_OOM_KILL && from->at_ms % 1000 == 0 ? 999 : 0);
+	/* By the server's own line, or by a link that its death closed. */
+	bool is_dated = kind == IF_CLUSTER_DOWN || from == n->failed_save ||
+			from == n->outage.exit || (kind == IF_NO_MASTER && from == n->outage.lost);
 	struct incident_fact *f;
 
 	if (ms >= 100)
 		text_format(span, sizeof(span), " for at least %s", units_duration(ms, length));
-	else if (ms > 0)
-		text_format(span, sizeof(span), " for at least %d ms", (int)ms);
 	f = log_fact(r, kind, n, from, "%s%s%s%s", what, span,
 		     !span[0]                                            ? ""
 		     : is_late                                           ? " plus down-after"
@@ -61,6 +64,7 @@ static void add_outage(struct log_replay *r, enum fact_kind kind, struct logged_
 	f->to_ms = to_ms > from->at_ms ? to_ms : from->at_ms;
 	f->repeats = 0;
 	f->is_open = is_open;
+	f->time = is_dated ? TIME_SEEN : TIME_OR_EARLIER;
 }
 
 static void add_suspicion(struct log_replay *r, struct logged_node *n, const struct log_entry *from,
@@ -164,7 +168,8 @@ static void end_outage(struct log_replay *r, struct logged_node *n, int64_t to_m
 	text_format(what, sizeof(what), "master %s was down", n->name);
 	if (death && death == o->restart && to_ms - death->at_ms < BRIEF_LOSS_MS)
 		log_fact(r, IF_NO_MASTER, n, death, "%s before its restart, not known for how long",
-			 what);
+			 what)
+		    ->time = TIME_OR_EARLIER;
 	else if (death)
 		add_outage(r, IF_NO_MASTER, n, death, to_ms, how == NOT_LOGGED, what);
 }
@@ -179,7 +184,8 @@ static void end_refusal(struct log_replay *r, struct logged_node *n, int64_t to_
 		return;
 	text_format(what, sizeof(what), "master %s %s", n->name,
 		    is_certain ? "refused writes"
-			       : "may have refused writes (stop-writes-on-bgsave-error)");
+			       : "may have refused writes (stop-writes-on-bgsave-error), as it "
+				 "had no successful save");
 	add_outage(r, is_certain ? IF_REFUSED : IF_SUSPECTED, n, n->failed_save, to_ms, is_open,
 		   what);
 	n->failed_save = NULL;
@@ -227,7 +233,8 @@ static void note_missed_beginning(struct log_replay *r, struct logged_node *n)
 	if (n->back || n->last || n->state == IF_DOWN || first_sign(&n->outage))
 		return;
 	log_fact(r, IF_SUSPECTED, n, r->e, "master %s had been reported down, not known since when",
-		 n->name);
+		 n->name)
+	    ->time = TIME_OR_EARLIER;
 	n->state = IF_DOWN;
 }
 
@@ -305,6 +312,13 @@ static void note_report(struct log_replay *r, struct logged_node *n, bool is_agr
 	const struct logged_node *self = &r->nodes[r->self->id];
 	bool is_new = !n->outage.odown && (is_agreed || !n->outage.sdown);
 
+	/* That Sentinel sends no clients to it, so this is no outage of a master. */
+	if (n->is_master && r->e->about == ROLE_REPLICA) {
+		log_fact(r, IF_SYMPTOM, n, r->e, "%s: reported down", n->name)->is_lost_server =
+		    true;
+		set_state(r, n, IF_DOWN, " was last reported down", NULL);
+		return;
+	}
 	note_down(r, n, is_agreed ? &n->outage.odown : &n->outage.sdown);
 	n->outage.follows_failed_save |= n->failed_save && r->e->kind == LOG_SENTINEL_EVENT;
 	if (r->e->kind == LOG_PFAIL || n->outage.exit)
@@ -546,6 +560,15 @@ static void end_own_outages(struct log_replay *r, struct logged_node *n)
 	end_cluster_down(r, n, n->last_ms, true);
 }
 
+/* They synced with an earlier process. */
+static void forget_replicas(struct log_replay *r, const struct logged_node *master)
+{
+	for (struct logged_node *n = r->nodes; n <= r->nodes + LOG_NODES_MAX; n++)
+		if (n->state == IF_REPLICA &&
+		    r->logs->facts.items[n->state_fact - 1].master_id == master->id)
+			set_state(r, n, IF_STATE, "", NULL);
+}
+
 static void note_ready(struct log_replay *r, struct logged_node *n)
 {
 	n->outage.exit = n->stopped;
@@ -637,6 +660,7 @@ static void read_own(struct log_replay *r, struct logged_node *n)
 	if (e->kind <= LOG_READY || e->kind == LOG_OWN_ID) {
 		if (e->kind == LOG_STARTED) {
 			end_own_outages(r, n);
+			forget_replicas(r, n);
 			set_state(r, n, IF_STATE, "", NULL);
 			n->outage.seen_ms = e->at_ms;
 			n->is_loading = !r->self->is_sentinel;
@@ -675,6 +699,10 @@ static void read_own(struct log_replay *r, struct logged_node *n)
 	}
 	if (n->is_master && !n->failed_save && log_warning_effect(e->warning) == IMPLIES_NO_SAVE)
 		n->failed_save = e;
+	if (n->is_master && e->warning == WARN_MAXMEMORY)
+		log_fact(r, IF_SUSPECTED, n, e,
+			 "master %s may have refused writes (maxmemory), not known for how long",
+			 n->name);
 	if (n->is_master && n->state != IF_DOWN && !n->is_loading && shows_working_master(e))
 		set_state(r, n, IF_MASTER, " is master", NULL);
 	if (e->kind == LOG_SAVED)
@@ -685,7 +713,8 @@ static void read_own(struct log_replay *r, struct logged_node *n)
 		set_state(r, n, IF_STATE, "", NULL);
 }
 
-/* What others say about the old address stays with it: their clients may still be sent there. */
+/* What others say about the old address stays with it: their clients may still be sent there. A
+ * cluster's reports are about the node's id. */
 void log_outages_move(struct log_replay *r, struct logged_node *old, struct logged_node *n)
 {
 	n->last = old->last;
@@ -696,7 +725,16 @@ void log_outages_move(struct log_replay *r, struct logged_node *old, struct logg
 	n->shutdown = old->shutdown;
 	n->stopped = old->stopped;
 	n->outage.exit = old->outage.exit;
+	if (r->logs->writers[r->e->writer].is_cluster) {
+		n->outage = old->outage;
+		n->cause_fact = old->cause_fact;
+		n->down_fact = old->down_fact;
+		n->fail_seq = old->fail_seq;
+		old->outage = (struct logged_outage){0};
+		old->is_master = false;
+	}
 	old->stopped = old->outage.exit = NULL;
+	old->has_moved = true;
 	set_state(r, old, IF_STATE, "", NULL);
 }
 
@@ -747,6 +785,20 @@ static void review_master(struct log_replay *r, const struct logged_node *n)
 	}
 }
 
+/* No resync has shown what became of the last writes of a master that stays down. */
+static void review_writes(struct log_replay *r, const struct logged_node *n)
+{
+	struct incident_fact fact = r->logs->facts.items[n->state_fact - 1];
+	bool is_former = n->replacement && (!n->synced || n->synced < n->replacement);
+
+	if (n->has_moved || n->data.is_reported || (!n->is_master && !is_former))
+		return;
+	fact.kind = IF_NOT_KNOWN;
+	fact.repeats = 0;
+	incident_fact_add(&r->logs->facts, fact, "master %s: not known whether writes were lost",
+			  n->name);
+}
+
 void log_outages_finish(struct log_replay *r)
 {
 	for (struct logged_node *n = r->nodes; n <= r->nodes + LOG_NODES_MAX; n++) {
@@ -766,6 +818,8 @@ void log_outages_finish(struct log_replay *r)
 		end_own_outages(r, n);
 		if (n->ends_as_master)
 			review_master(r, n);
+		if (n->state == IF_DOWN && n->state_fact != 0)
+			review_writes(r, n);
 	}
 	for (size_t i = 0; i < r->logs->count; i++)
 		if (r->cluster_views[i].to_ms != 0)

@@ -245,11 +245,11 @@ static void add_fact(struct choice *c, const struct incident_fact *f)
 
 static void add_milestones(struct choice *c)
 {
-	static const bool is_milestone[EVENT_KIND_COUNT] = {[EVENT_ODOWN] = true,
-							    [EVENT_NODE_FAIL] = true,
-							    [EVENT_SWITCH_MASTER] = true,
-							    [EVENT_CLUSTER_UP] = true,
-							    [EVENT_WRITES_REFUSED_OVER] = true};
+	const bool is_milestone[EVENT_KIND_COUNT] = {[EVENT_ODOWN] = true,
+						     [EVENT_NODE_FAIL] = !c->r->o->logs,
+						     [EVENT_SWITCH_MASTER] = true,
+						     [EVENT_CLUSTER_UP] = true,
+						     [EVENT_WRITES_REFUSED_OVER] = true};
 	const struct event_log *log = model_events(c->r->m);
 	char text[EVENT_DESCRIPTION_BYTES];
 
@@ -306,6 +306,8 @@ static bool belongs_in_row(const struct choice *c, const struct item *i, enum ra
 
 	if (i->row != ROW_CAUSE)
 		return i->rank != RANK_ROUTINE || best == RANK_ROUTINE;
+	if (c->r->o->logs && i->fact->is_lost_server)
+		return false;
 	if (is_harmless_change(c) && has_any(c, IF_PROMOTION, IF_PROMOTION))
 		return false;
 	return i->rank == best && (best == RANK_MAIN || c->r->o->logs || !needs_no_other_cause);
@@ -426,7 +428,7 @@ static const char *missing_text(const struct choice *c, enum page_row row)
 			   : "no loss seen";
 	/* Logs do not show that a master was unreachable, only that it took part. */
 	if (row == ROW_CAUSE && is_harmless_change(c) && is_logged && !has_any(c, IF_KEPT, IF_KEPT))
-		return "not known; the failover was requested, and no failure of the master is "
+		return "not known; the change was requested, and no failure of the master is "
 		       "logged";
 	if (row == ROW_CAUSE && is_harmless_change(c))
 		return "none: a planned change, with no sign of failed or lost writes";
@@ -498,6 +500,8 @@ static void write_total(const struct choice *c, struct buf *out)
 	struct total seen = total_of(c, is_proven), most = total_of(c, is_possible);
 	char least_text[UNITS_BYTES], most_text[UNITS_BYTES];
 
+	if (c->r->o->logs && c->facts->kind == IF_SUSPECTED)
+		buf_addstr(out, "not known whether writes failed: ");
 	if (c->r->o->logs || most.periods < 2)
 		return;
 	units_duration(seen.ms, least_text);

@@ -91,6 +91,12 @@ static void add_promotion(const struct incident_scope *s, const struct failover_
 	size_t votes = incident_votes(s->logs, f);
 	char how[SENTENCE_BYTES] = "";
 
+	if (lines && lines->was_master) {
+		incident_fact_add(out, as(fact, IF_PROMOTION),
+				  "Sentinel switched to %s, which was already logged as master",
+				  name_of(s, f->new_master));
+		return;
+	}
 	if (f->cause >= CAUSE_MANUAL)
 		text_format(how, sizeof(how), " on request%s%s", f->operator_name[0] ? " of " : "",
 			    f->operator_name);

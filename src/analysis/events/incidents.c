@@ -180,8 +180,9 @@ static void add_state(const struct incident_fact *states, size_t count,
 	if (replicas == 0)
 		incident_fact_add(out, *f, "%s", f->text);
 	else
-		incident_fact_add(out, *f, "%s, and %zu replica%s synced with it", f->text,
-				  replicas, replicas == 1 ? "" : "s");
+		incident_fact_add(out, *f, "%s, and %s%zu replica%s synced with it", f->text,
+				  f->evidence[0] ? "at least " : "", replicas,
+				  replicas == 1 ? "" : "s");
 }
 
 /* Leaves out the servers whose state last changed before the incident. */

@@ -227,6 +227,7 @@ static const struct pattern {
     {"Valkey is now ready to exit", LOG_EXITED, 0},
     {"WARNING: Receiving inline protocol from", LOG_WARNING, WARN_STREAM},
     {"WARNING: Sentinel was not able to save", LOG_WARNING, WARN_CONFIG_WRITE},
+    {"WARNING: the new maxmemory value", LOG_WARNING, WARN_MAXMEMORY},
     {"Warning: Could not create server TCP listening %*already in use", LOG_WARNING, WARN_PORT},
     {"Write error or short write writing to the DB", LOG_WARNING, WARN_SYNC_STORE},
     {"Write error sending ", LOG_WARNING, WARN_SYNC_SEND},

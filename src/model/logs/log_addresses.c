@@ -44,6 +44,7 @@ struct search {
 	struct server_logs *logs;
 	struct run *runs;
 	size_t *run_of;         /* by entry */
+	bool *has_id_only;      /* by entry: it names a cluster node without an address */
 	struct known_as *known; /* by writer */
 };
 
@@ -315,27 +316,48 @@ static bool sentinels_use(const struct server_logs *logs, const char *addr)
 	return false;
 }
 
-/* A replica's file may have the master's host name, while the Sentinels use its address. */
-static void replace_name(struct search *s, const struct known_as *known)
+/* A service's name and a container's address can pass to another server. */
+static bool is_shared(const struct search *s, const struct known_as *known)
 {
-	if (!known->name || !known->numeric || known->is_ambiguous ||
-	    sentinels_use(s->logs, known->name) || !sentinels_use(s->logs, known->numeric))
+	for (const struct known_as *k = s->known; k < s->known + s->logs->writer_count; k++)
+		if (k != known && (k->name == known->name || k->numeric == known->numeric))
+			return true;
+	return false;
+}
+
+/* One log may have a server's host name, and another its address. The Sentinels' form counts, or
+ * else the name, which outlasts a change of address. */
+static void unify_forms(struct search *s, const struct known_as *known)
+{
+	if (!known->name || !known->numeric || known->is_ambiguous || is_shared(s, known))
+		return;
+	bool is_numeric = sentinels_use(s->logs, known->numeric);
+	const char *from = is_numeric ? known->name : known->numeric;
+
+	if (sentinels_use(s->logs, from))
 		return;
 	for (size_t i = 0; i < s->logs->count; i++) {
 		struct log_entry *e = &s->logs->entries[i];
 		const char **uses[] = {&e->addr, &e->master, &s->runs[i].addr};
 
 		for (size_t k = 0; k < sizeof(uses) / sizeof(uses[0]); k++)
-			if (*uses[k] == known->name)
-				*uses[k] = known->numeric;
+			if (*uses[k] == from)
+				*uses[k] = is_numeric ? known->numeric : known->name;
 	}
 }
 
-static void name_cluster_nodes(struct server_logs *logs)
+/* An id stands for the address that its server had at that time. */
+static void name_cluster_nodes(struct search *s, bool is_assigned)
 {
-	for (struct log_entry *e = logs->entries; e < logs->entries + logs->count; e++)
-		if (e->kind > LOG_OWN_ID && !e->addr)
-			e->addr = log_address_of(logs, e->id);
+	for (size_t i = 0; i < s->logs->count; i++) {
+		struct log_entry *e = &s->logs->entries[i];
+
+		if (is_assigned && s->logs->writers[e->writer].is_cluster)
+			server_logs_set_address(s->logs, s->logs->writers[e->writer].id, e->self);
+		s->has_id_only[i] |= e->kind > LOG_OWN_ID && !e->addr;
+		if (s->has_id_only[i])
+			e->addr = log_address_of(s->logs, e->id);
+	}
 }
 
 void log_addresses_find(struct server_logs *logs)
@@ -343,6 +365,7 @@ void log_addresses_find(struct server_logs *logs)
 	struct search s = {.logs = logs,
 			   .runs = mem_alloc(logs->count * sizeof(*s.runs)),
 			   .run_of = mem_alloc(logs->count * sizeof(*s.run_of)),
+			   .has_id_only = mem_alloc(logs->count * sizeof(*s.has_id_only)),
 			   .known = mem_alloc(logs->writer_count * sizeof(*s.known))};
 
 	number_runs(&s);
@@ -357,16 +380,18 @@ void log_addresses_find(struct server_logs *logs)
 		    (logs->entries[i].kind == LOG_ELECTED &&
 		     !logs->writers[logs->entries[i].writer].id))
 			learn_from_election(logs, &logs->entries[i]);
-	name_cluster_nodes(logs);
+	name_cluster_nodes(&s, false);
 	for (size_t i = 0; i < logs->count; i++)
 		identify(&s, &logs->entries[i]);
 	for (size_t i = 0; i < logs->writer_count; i++)
-		replace_name(&s, &s.known[i]);
+		if (!logs->writers[i].is_cluster)
+			unify_forms(&s, &s.known[i]);
 	for (size_t i = logs->count; i-- > 0;)
 		assign(&s, i);
 	for (size_t i = 0; i < logs->count; i++)
 		assign(&s, i);
-	name_cluster_nodes(logs);
+	name_cluster_nodes(&s, true);
+	free(s.has_id_only);
 	free(s.runs);
 	free(s.run_of);
 	free(s.known);

@@ -35,6 +35,7 @@ enum warning_effect {
 	X(WARN_SYNC_SEND, NONE, "could not send a snapshot to a replica") \
 	X(WARN_SLOW_DISK, NONE, "logged slow disk writes (AOF fsync)") \
 	X(WARN_SCRIPT, NONE, "was blocked by a slow script") \
+	X(WARN_MAXMEMORY, NONE, "had its maxmemory set below its memory usage") \
 	X(WARN_ACCEPT, NONE, "could not accept a connection") \
 	X(WARN_FORK, NO_SAVE, "could not fork to save a snapshot") \
 	X(WARN_BGSAVE, NO_SAVE, "failed a background save") \

@@ -137,6 +137,7 @@ struct log_writer {
 struct log_evidence {
 	const struct log_entry *steps[STEP_COUNT], *cause;
 	bool is_applied;     /* its promotion has changed the nodes' roles */
+	bool was_master;     /* the new master, by its own log, before this failover */
 	unsigned peer_votes; /* that the leader logged */
 };
 

@@ -256,7 +256,7 @@ static void a_separate_channel_is_a_full_resync(void **state)
 	line("500:S", 210, "Trying a partial resynchronization (request " CID4 ":900).");
 	line("500:S", 210, "PSYNC is not possible, initialize RDB channel.");
 	line("500:S", 211, "MASTER <-> REPLICA sync: Finished with success");
-	expect("discarded any writes that only the former master", "had all writes");
+	expect("had unreplicated writes, they are lost", "had all writes");
 }
 
 /* Neither line about the resync has a replication id. */
@@ -276,7 +276,7 @@ static void unknown_replication_ids_are_not_equal(void **state)
 	line("600:M", 210, "Replica db1:1 asks for synchronization");
 	line("501:S", 211, "Done loading RDB, keys loaded: 136, keys expired: 0.");
 	line("501:S", 211, "MASTER <-> REPLICA sync: Finished with success");
-	expect("discarded any writes that only the former master db1:1 had", "erased");
+	expect("if the former master db1:1 had unreplicated writes", "erased");
 }
 
 static void a_repeated_switch_is_no_promotion(void **state)
@@ -419,7 +419,7 @@ static void a_failed_start_makes_no_master(void **state)
 	     "Could not create server TCP listening socket *:1: bind: Address already in use");
 	line("502:M", 9, "Server initialized");
 	expect("a.log restarted", "a.log(2)");
-	expect("no shutdown is logged", "killed");
+	expect("no shutdown logged", "killed");
 	line("500:M", 0, "Ready to accept connections");
 	line("501:M", 5, "Running mode=standalone, port=1.");
 	line("501:M", 5, "Failed listening on port 1 (TCP), aborting.");
@@ -535,7 +535,7 @@ static void a_shutdown_can_fail(void **state)
 	line("500:M", 0, "Background saving error");
 	line("500:M", 40, "User requested shutdown...");
 	line("500:M", 40, "Error trying to save the DB, can't exit.");
-	expect("(stop-writes-on-bgsave-error) for at least 40 s", "was shut down");
+	expect("no successful save for at least 40 s", "was shut down");
 }
 
 static void excerpts_lack_the_beginning_or_the_failover(void **state)
@@ -872,7 +872,7 @@ static void a_directory_fits_on_a_small_terminal(void **state)
 	m = model_from_logs(logs);
 	output_logs_text(m, logs, 80, &output);
 	assert_has(output.data, "from 6 logs");
-	assert_has(output.data, "is master, and 2 replicas");
+	assert_has(output.data, "is master, and at least 2 replicas");
 	for (const char *s = output.data; *s; s += strcspn(s, "\n") + 1, row++) {
 		assert_in_range(strcspn(s, "\n"), 0, 80);
 		end_row = strncmp(s, "At end", 6) == 0 ? row : end_row;
@@ -943,7 +943,138 @@ static void a_master_can_restart_at_another_address(void **state)
 		line(masters[run], run * 100 + 1, "Full resync requested by replica db2:1");
 		line("two-1  | 700:S", run * 100 + 1, "Full resync from master: " CID1 ":0");
 	}
-	expect("db9:1: stopped, and no shutdown is logged", "db1:1 is master");
+	line("900:X", 130, "+sdown " MASTER);
+	expect("db9:1: had stopped with no shutdown logged", "db1:1 is master");
+	expect("db9:1 is master", "db1:1 was last");
+}
+
+static void a_detection_does_not_date_an_outage(void **state)
+{
+	(void)state;
+	line("500:M", 0, "Ready to accept connections");
+	line("501:M", 30, "Server initialized");
+	line("501:M", 30, "Ready to accept connections");
+	expect("for how long (from 15:00:30 or earlier)", "unreachable");
+	line("500:M", 0, "Marking node " CID1 " as failing");
+	line("500:M", 0.001, "Failover auth granted to " CID3 " for epoch 4");
+	line("500:M", 0.002, "Cluster state changed: ok");
+	expect("was down or unreachable (from 15:00:00 or earlier)", " ms plus");
+	*strstr(output.data, "## Appendix") = '\0';
+	expect("was reported down", "is down");
+	line("500:M", 0, "Ready to accept connections");
+	line("500:M", 9, "Redis is now ready to exit");
+	expect("end not known (from 15:00:09)", "or earlier");
+}
+
+static void a_report_does_not_date_a_crash(void **state)
+{
+	(void)state;
+	first_sync();
+	line("900:X", 200, "+sdown slave db2:1 db2 1 @ m db1 1");
+	line("601:S", 230, "Server initialized");
+	expect("db2:1: unreachable, then restarted", "had stopped");
+}
+
+static void a_possible_refusal_has_no_length(void **state)
+{
+	(void)state;
+	line("500:M", 0, "Background saving error");
+	line("500:M", 1, "WARNING: the new maxmemory value set via CONFIG SET (5) is smaller");
+	line("500:M", 12, "Background saving terminated with success");
+	expect("no successful save for at least 12 s", "error) for at least");
+	expect("a.log had its maxmemory set below its memory usage", "**Also:**");
+	expect("**Outage:** not known whether writes failed: ", "**Outage:** master");
+	fail_over(0);
+	expect("**Outage:** master", "whether writes failed");
+}
+
+static void a_detached_replica_is_no_master_for_the_sentinels(void **state)
+{
+	(void)state;
+	first_sync();
+	line("600:M", 200, "MASTER MODE enabled (user request from 'id=4 cmd=replicaof')");
+	line("900:X", 205, "+sdown slave db2:1 db2 1 @ m db1 1");
+	line("900:X", 206, "-sdown slave db2:1 db2 1 @ m db1 1");
+	expect("**Also:** db2:1: reported down", "saw master db2:1");
+	first_sync();
+	line("600:M", 200, "MASTER MODE enabled (user request from 'id=4 cmd=replicaof')");
+	fail_over(210);
+	expect("Sentinel switched to db2:1, which was already", "promoted by the Sentinels");
+	expect("master db1:1: not known whether writes were lost", "master db2:1: not known");
+}
+
+static void consequences_are_no_causes(void **state)
+{
+	(void)state;
+	line("900:X", 0, "+sdown slave db2:1 db2 1 @ m db1 1");
+	expect("**Also:** replica db2:1: reported down", "**Cause:** replica");
+	fail_over(0);
+	line("500:M", 1, "Disconnecting timedout replica");
+	line("500:M", 1, "Unable to partial resync with replica db3:1 for lack of backlog");
+	expect("**Cause:** not known why db1:1 was reported down (15:00:00)\n", "**Also:**");
+}
+
+static void sync_with(const char *replica, const char *connection, const char *master, double at)
+{
+	line(master, at, "Server initialized");
+	line(master, at, "Ready to accept connections");
+	line(replica, at + 1, connection);
+	line(replica, at + 1, "Trying a partial resynchronization (request " CID4 ":1).");
+	line(master, at + 1, "Replica db2:1 asks for synchronization");
+	line(replica, at + 2, "MASTER <-> REPLICA sync: Finished with success");
+}
+
+static void only_syncs_with_this_process_count(void **state)
+{
+	(void)state;
+	for (int restarts = 0; restarts < 2; restarts++) {
+		sync_with("two-1  | 600:S", "Connecting to MASTER db1:1", "one-1  | 500:M", 0);
+		if (restarts) {
+			line("one-1  | 501:M", 200, "Server initialized");
+			line("one-1  | 501:M", 200, "Ready to accept connections");
+			expect("db1:1 is master", "synced with it");
+		} else {
+			line("one-1  | 500:M", 200, "Background saving error");
+			expect("and at least 1 replica synced", "and 1 replica");
+		}
+	}
+}
+
+static void a_master_with_two_names_counts_once(void **state)
+{
+	(void)state;
+	sync_with("two-1  | 600:S", "Connecting to MASTER 10.0.0.1:1", "one-1  | 500:M", 0);
+	sync_with("two-1  | 600:S", "Connecting to MASTER db1:1", "one-1  | 501:M", 200);
+	line("three-1  | 700:S", 210, "Connecting to MASTER 10.0.0.1:1");
+	line("three-1  | 700:S", 211, "MASTER <-> REPLICA sync: Finished with success");
+	expect("db1:1 is master, and at least 2 replicas", "10.0.0.1");
+}
+
+/* A node that returns later still has the old address of its successor. */
+static void a_cluster_node_keeps_its_identity_at_a_new_address(void **state)
+{
+	(void)state;
+	for (int run = 0; run < 2; run++) {
+		const char *process = run ? "one-1  | 501:M" : "one-1  | 500:M";
+
+		line(process, run * 100, "Node configuration loaded, I'm " CID1);
+		line(process, run * 100, "Running mode=cluster, port=1.");
+		line(process, run * 100, "Server initialized");
+		line(process, run * 100, "Ready to accept connections");
+		line(process, run * 100 + 1,
+		     run ? "IP address for this node updated to 10.0.0.9"
+			 : "IP address for this node updated to 10.0.0.1");
+		line(process, run * 100 + 2, "Failover auth granted to " CID2 " for epoch 4");
+		if (run == 0)
+			line("two-1  | 600:M", 50, "Marking node " CID1 " as failing");
+	}
+	line("three-1  | 700:M", 105, "Node configuration loaded, I'm " CID3);
+	line("two-1  | 600:M", 110, "Marking node " CID3 " as failing");
+	line("three-1  | 700:M", 120, NEW_MASTER CID1);
+	line("three-1  | 700:S", 120, "Connecting to MASTER 10.0.0.1:1");
+	expect("master 10.0.0.9:1 was down or unreachable for at least 50 s", "not known why");
+	expect("10.0.0.9:1: had stopped", "to 10.0.0.1:1 without");
+	expect("10.0.0.9:1 restarted", "10.0.0.1:1 was promoted");
 }
 
 int main(void)
@@ -1003,6 +1134,14 @@ int main(void)
 	    cmocka_unit_test(a_late_failover_may_have_been_requested),
 	    cmocka_unit_test(a_rejected_password_shows_that_the_master_answered),
 	    cmocka_unit_test(a_master_can_restart_at_another_address),
+	    cmocka_unit_test(a_detection_does_not_date_an_outage),
+	    cmocka_unit_test(a_report_does_not_date_a_crash),
+	    cmocka_unit_test(a_possible_refusal_has_no_length),
+	    cmocka_unit_test(a_detached_replica_is_no_master_for_the_sentinels),
+	    cmocka_unit_test(consequences_are_no_causes),
+	    cmocka_unit_test(only_syncs_with_this_process_count),
+	    cmocka_unit_test(a_master_with_two_names_counts_once),
+	    cmocka_unit_test(a_cluster_node_keeps_its_identity_at_a_new_address),
 	};
 
 	setenv("TZ", "UTC", 1);
