@@ -24,6 +24,10 @@ def seconds(text):
     return datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp()
 
 
+def log_seconds(text):
+    return datetime.strptime(text, "%d %b %Y %H:%M:%S.%f").timestamp()
+
+
 def stray_masters(directory):
     """Returns the servers that ended as masters beside those that the oracle's client used.
 
@@ -46,25 +50,36 @@ class Run:
         self.servers = [server for server in report["servers"] if server["name"] in self.addresses]
         self.addresses.update({found: address for address, path in oracle["logs"].items()
                                for found in re.findall(r"I'm (\w{40})", Path(path).read_text("latin-1"))})
+        self.stray_masters = stray_masters(directory)
         self.facts = [{**fact, "aspect": aspect, "from": seconds(fact["from"]), "to": seconds(fact["to"]),
-                       "addr": self.resolve(fact["addr"])}
+                       "addr": self.resolve(fact["addr"]), "masters": self.masters_after(incident, deployment)}
                       for deployment in report["deployments"] for incident in deployment["incidents"]
                       for aspect in ("outage", "cause", "action", "data", "at_end") for fact in incident[aspect]]
-        self.stray_masters = stray_masters(directory)
         self.periods = [(one["since"], after["since"], one["master"]) for shard in oracle["writable"].values()
                         for one, after in zip(shard, [*shard[1:], {"since": oracle["ended"]}])]
 
     def resolve(self, name):
         """Host dbN has the address 10.53.N.2, or later 10.53.N.3."""
-        host = re.fullmatch(r"10\.53\.(\d)\.[23]:(\d+)", name or "")
+        host = re.fullmatch(r"(?:db|10\.53\.)(\d)(?:\.[23])?:(\d+)", name or "")
         paths = [path for path in self.addresses if host and f"/db{host[1]}-{host[2]}/" in path]
         return self.addresses.get(paths[0] if paths else name, name)
+
+    def masters_after(self, incident, deployment):
+        """The end of an incident is that of the drill only if no other incident follows."""
+        is_last = incident["to"] == max(other["to"] for other in deployment["incidents"])
+        end = self.oracle["ended"] if is_last else max(seconds(one["to"]) for one in [incident, *incident["at_end"]])
+        return [[period for period in shard if period is shard[0] or period["since"] <= end + SLACK_S][-1]["master"]
+                for shard in self.oracle["writable"].values()]
 
     def logged(self, pattern, start, end, address=None):
         paths = [path for server, path in self.oracle["logs"].items() if address in (None, server)]
         times = [found[1] for path in paths
                  for found in re.finditer(rf"(?m)^\d+:\w (.{{24}}) .*(?:{pattern})", Path(path).read_text("latin-1"))]
-        return any(start <= datetime.strptime(time, "%d %b %Y %H:%M:%S.%f").timestamp() <= end for time in times)
+        return any(start <= log_seconds(time) <= end for time in times)
+
+    def last_role(self, address, before):
+        lines = re.findall(r"(?m)^\d+:([MS]) (.{24}) ", Path(self.oracle["logs"][address]).read_text("latin-1"))
+        return [role for role, time in lines if log_seconds(time) < before][-1]
 
     def next_fault(self, address, start):
         """The oracle's client pauses while a fault is applied, so it can notice a dead server late."""
@@ -75,12 +90,15 @@ class Run:
     def is_contradicted(self, fact):
         kind, address, start, end = fact["kind"], fact["addr"], fact["from"], fact["to"]
         missing = [write for write in self.oracle["missing"] if write["time"] < end]
-        masters = [shard[-1]["master"] for shard in self.oracle["writable"].values()]
+        masters = fact["masters"]
         if end < self.oracle["journal"][0]["time"] - SLACK_S and fact["aspect"] in ("outage", "cause", "data"):
             return True
         if kind in ("no-master", "writes-refused") or (kind == "unreachable" and "or unreachable" not in fact["text"]):
             return any(master == address and min(end, until, self.next_fault(address, since))
                        - max(start, since) > SLACK_S for since, until, master in self.periods)
+        if kind == "promotion" and "already logged as master" in fact["text"]:
+            return (not self.logged(r"\+switch-master|\+promoted-slave", start - SLACK_S, end + SLACK_S)
+                    or self.last_role(address, start) != "M")
         if kind == "promotion":
             return not self.logged(PROMOTION_LINE, start - SLACK_S, end + SLACK_S, address)
         if kind == "restart":
