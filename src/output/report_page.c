@@ -245,11 +245,11 @@ static void add_fact(struct choice *c, const struct incident_fact *f)
 
 static void add_milestones(struct choice *c)
 {
-	const bool is_milestone[EVENT_KIND_COUNT] = {[EVENT_ODOWN] = true,
-						     [EVENT_NODE_FAIL] = !c->r->o->logs,
-						     [EVENT_SWITCH_MASTER] = true,
-						     [EVENT_CLUSTER_UP] = true,
-						     [EVENT_WRITES_REFUSED_OVER] = true};
+	static const bool is_milestone[EVENT_KIND_COUNT] = {[EVENT_ODOWN] = true,
+							    [EVENT_NODE_FAIL] = true,
+							    [EVENT_SWITCH_MASTER] = true,
+							    [EVENT_CLUSTER_UP] = true,
+							    [EVENT_WRITES_REFUSED_OVER] = true};
 	const struct event_log *log = model_events(c->r->m);
 	char text[EVENT_DESCRIPTION_BYTES];
 
@@ -661,7 +661,8 @@ void report_page_fill(const struct report *r, const struct incidents *all,
 	*out = (struct report_page){0};
 	for (const struct incident_fact *f = c.facts; f < c.end; f++)
 		add_fact(&c, f);
-	add_milestones(&c);
+	if (!r->o->logs) /* there, each is the view of one server */
+		add_milestones(&c);
 	choose_by_rank(&c);
 	while (write_page(&c) > PAGE_WORDS && drop_least(&c))
 		continue;
