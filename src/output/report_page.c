@@ -227,6 +227,8 @@ static bool belongs_in_timeline(const struct choice *c, const struct item *item)
 	if (item->row == ROW_END || item->row == ROW_NOTES || f->kind == IF_PAUSE ||
 	    f->kind >= IF_TWO_MASTERS)
 		return false;
+	if (item->row == ROW_DATA && f->is_inexact)
+		return false;
 	if (f->kind <= IF_REFUSED && f > c->facts && has_many_outages)
 		return false;
 	return f->kind != IF_LINK || item->rank != RANK_ROUTINE;
@@ -247,7 +249,6 @@ static void add_milestones(struct choice *c)
 {
 	static const bool is_milestone[EVENT_KIND_COUNT] = {[EVENT_ODOWN] = true,
 							    [EVENT_NODE_FAIL] = true,
-							    [EVENT_SWITCH_MASTER] = true,
 							    [EVENT_CLUSTER_UP] = true,
 							    [EVENT_WRITES_REFUSED_OVER] = true};
 	const struct event_log *log = model_events(c->r->m);
@@ -260,7 +261,12 @@ static void add_milestones(struct choice *c)
 		    e->mono_ms < c->in->from_ms || e->mono_ms >= c->in->until_ms ||
 		    e->mono_ms > c->in->to_ms + SAME_FAULT_MS)
 			continue;
-		event_describe(c->r->m, e, text);
+		/* Its peers also report a server as down if it is only cut off from them. */
+		if (e->kind == EVENT_NODE_FAIL)
+			text_format(text, sizeof(text), "%s was declared down by the cluster",
+				    e->addr);
+		else if (!event_describe_past(c->r->m, e, text))
+			event_describe(c->r->m, e, text);
 		add_item(c, e->mono_ms, text);
 	}
 }
@@ -418,10 +424,8 @@ static const char *missing_text(const struct choice *c, enum page_row row)
 		return has_any(c, IF_PROMOTION, IF_PROMOTION) && !has_any(c, IF_REQUEST, IF_REQUEST)
 			   ? "not known"
 			   : "none seen";
-	if (row == ROW_DATA && (is_logged || !master_stayed(c)))
+	if (row == ROW_DATA && (is_logged || !master_stayed(c) || precedes_start(c)))
 		return "not known whether writes were lost";
-	if (row == ROW_DATA && precedes_start(c))
-		return "no loss seen while redoubt watched";
 	if (row == ROW_DATA)
 		return c->in->weight == WEIGHT_MAJOR
 			   ? "no loss seen: the master was neither restarted nor replaced"
@@ -530,11 +534,11 @@ static bool is_dated(const struct item *i)
 }
 
 /* An outage that the first poll finds has begun at an unknown time, and so has its cause. */
-static bool is_found_at_start(const struct choice *c, const struct item *i)
+static bool may_be_earlier(const struct choice *c, const struct item *i)
 {
 	const struct deployment *d = c->r->d;
 
-	if (i->fact->time == TIME_OR_EARLIER)
+	if (i->fact->time == TIME_OR_EARLIER || i->fact->is_inexact)
 		return true;
 	if (c->r->o->logs || i->row == ROW_NOTES || i->at_ms - d->complete_ms > FIRST_POLL_MS)
 		return false;
@@ -553,7 +557,7 @@ static void add_date(const struct choice *c, const struct item *i, struct buf *o
 
 	buf_addstr(out, i->row == ROW_OUTAGE && !has_end ? " (from " : " (");
 	report_add_time(c->r, i->at_ms, &c->in->from_ms, out);
-	if (is_found_at_start(c, i))
+	if (may_be_earlier(c, i))
 		buf_addstr(out, " or earlier");
 	else if (i->fact->time == TIME_OR_LATER)
 		buf_addstr(out, " or later");

@@ -78,7 +78,8 @@ static void add_markdown(struct report *r, const struct incidents *all, const st
 		report_text(r, page.rows[row].data);
 		buf_addch(r->out, '\n');
 	}
-	buf_addstr(r->out, "\n| Time | Event |\n| --- | --- |\n");
+	if (page.moment_count > 0)
+		buf_addstr(r->out, "\n| Time | Event |\n| --- | --- |\n");
 	for (size_t i = 0; i < page.moment_count; i++) {
 		buf_addstr(r->out, "| ");
 		report_add_time(r, page.moments[i].at_ms, &in->from_ms, r->out);

@@ -77,8 +77,12 @@ static void add_outages(const struct incident_scope *s, const struct server_faul
 
 		if (!fact.is_open && fact.to_ms - fact.from_ms < INCIDENT_SHORTEST_MS)
 			continue;
+		bool is_removed =
+		    s->d->kind == KIND_CLUSTER && o.group_id != 0 && !model_group(s->m, o.group_id);
+
 		outage_describe(s->m, &o, text);
-		incident_fact_add(out, fact, "%s%s", fact.is_unproven ? "possible: " : "", text);
+		incident_fact_add(out, fact, "%s%s%s", fact.is_unproven ? "possible: " : "",
+				  is_removed ? "one shard: " : "", text);
 		if (!o.is_ongoing)
 			incident_fact_add(
 			    out, (struct incident_fact){.kind = IF_STATE, .from_ms = fact.to_ms},

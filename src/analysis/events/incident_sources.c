@@ -19,6 +19,7 @@
 #include "model/contact.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/presence.h"
+#include "model/replication/full_resync.h"
 
 #define REVISION_MS   5000  /* a cause that is replaced so soon was only a first guess */
 #define OVERLAP_MS    1000  /* a cause that outlasts the next one by more was not replaced */
@@ -142,7 +143,7 @@ static bool add_stray_writes(const struct incident_scope *s, const struct failov
 			    (long long)f->stray_changes, f->stray_changes == 1 ? "" : "s");
 	else
 		failover_discarded_words(f, amount);
-	fact.from_ms = is_discarded ? f->discarded_ms : fact.from_ms;
+	fact.is_inexact = true;
 	incident_fact_add(out, as(fact, is_discarded ? IF_LOSS : IF_MAYBE_LOSS),
 			  "%s accepted %s after it was replaced, which %s", f->old_master, amount,
 			  is_discarded ? "its resync discarded" : "the new master lacks");
@@ -158,19 +159,23 @@ static void add_loss_limit(const struct incident_scope *s, const struct failover
 	if (f->old_closed && f->old_died)
 		incident_fact_add(
 		    out, fact,
-		    "no loss seen in the failover: at most the last %s of writes to %s can be "
-		    "missing",
+		    "no loss seen in the failover to %s, which can have lost only the last %s of "
+		    "writes to %s",
+		    f->new_master,
 		    units_duration(
 			max_i64(f->step_ms[STEP_LOST] - f->replicated_ms, INCIDENT_SHORTEST_MS),
 			text),
 		    f->old_master);
 	else
 		incident_fact_add(
-		    out, fact, "%s writes that %s accepted after %s can be missing",
+		    out, fact,
+		    "%s the failover to %s, which can have lost only writes that %s accepted "
+		    "after %s",
 		    contact_has_gap_between(s->d, f->replicated_ms, failover_replaced_ms(f))
-			? "not known for the failover:"
-			: "no loss seen in the failover: only",
-		    f->old_master, clock_format_hms(model_wall_ms(s->m, f->replicated_ms), text));
+			? "not known for"
+			: "no loss seen in",
+		    f->new_master, f->old_master,
+		    clock_format_hms(model_wall_ms(s->m, f->replicated_ms), text));
 }
 
 /* Lost writes that redoubt has captured or announced have events of their own. */
@@ -273,11 +278,11 @@ static const struct log_entry *last_step(const struct log_evidence *lines)
 	return e;
 }
 
-/* A cluster's record opens when a master fails, whether or not any replica tries to replace it. */
+/* A cluster's record opens when a master fails, and can miss the promotion that replaces it. */
 static void add_unreplaced(const struct incident_scope *s, const struct failover_record *f,
 			   struct incident_fact fact, struct incident_facts *out)
 {
-	incident_fact_add(out, fact, "no replica replaced %s", f->old_master);
+	fact.is_inexact = true;
 	if (!model_group(s->m, f->group_id))
 		incident_fact_add(out, as(fact, IF_MAYBE_LOSS),
 				  "all keys of %s can be missing: its shard was removed",
@@ -355,6 +360,9 @@ static bool revises(const struct model *m, const struct event *e, const struct e
 	if (e->kind == EVENT_CAUSE)
 		return later->kind == EVENT_CAUSE && after_ms < REVISION_MS &&
 		       cause_last_seen_ms(m, e) <= later->mono_ms + OVERLAP_MS;
+	if (e->kind == EVENT_PROBLEM)
+		return later->kind == EVENT_PROBLEM_OVER && after_ms < REVISION_MS &&
+		       later->node_id == e->node_id && e->severity == SEVERITY_WARNING;
 	if (e->kind == EVENT_ACTION)
 		return is_action_on(e->subject, later) && later->severity != SEVERITY_WARNING;
 	if (!is_about_kept_writes(later) || strcmp(e->addr, later->addr) != 0)
@@ -363,13 +371,21 @@ static bool revises(const struct model *m, const struct event *e, const struct e
 	       (later->kind != EVENT_WRITES_GIVEN_BACK && later->kind != EVENT_WRITES_SAVED);
 }
 
+/* True for the events that log what redoubt has concluded, or a stage of an action. */
+static bool is_inexact(const struct event *e)
+{
+	return e->kind == EVENT_CAUSE || e->kind == EVENT_PROBLEM || e->kind == EVENT_ACTION ||
+	       e->kind == EVENT_REPLICA_STUCK || e->kind == EVENT_DATA_LOST ||
+	       is_about_kept_writes(e);
+}
+
 /* True if a later event has the final figure or outcome. A new promotion starts a new count. */
 static bool is_interim(const struct incident_scope *s, const struct event *e)
 {
 	const struct event *later = e;
 
-	if (e->kind != EVENT_CAUSE && e->kind != EVENT_ACTION && e->kind != EVENT_WRITES_KEPT &&
-	    e->kind != EVENT_WRITES_LOST)
+	if (e->kind != EVENT_CAUSE && e->kind != EVENT_PROBLEM && e->kind != EVENT_ACTION &&
+	    e->kind != EVENT_WRITES_KEPT && e->kind != EVENT_WRITES_LOST)
 		return false;
 	while ((later = event_log_from(model_events(s->m), later->seq + 1)) &&
 	       later->mono_ms <= s->now_ms) {
@@ -386,11 +402,19 @@ static bool is_interim(const struct incident_scope *s, const struct event *e)
 	return false;
 }
 
-/* True if +data-lost has just reported the same loss. */
+/* True if +data-lost has just reported the same loss, or add_stray_writes has counted it. */
 static bool repeats_loss(const struct incident_scope *s, const struct event *e)
 {
 	const struct event *earlier = e;
 
+	for (size_t i = 0; e->kind == EVENT_WRITES_LOST && i < model_failover_count(s->m); i++) {
+		const struct failover_record *f = model_failover_at(s->m, i);
+
+		if (failover_discarded(s->m, f) && f->stray_changes > 0 &&
+		    strcmp(f->old_master, e->addr) == 0 &&
+		    llabs(e->mono_ms - f->discarded_ms) < SAME_LOSS_MS)
+			return true;
+	}
 	while (e->kind == EVENT_WRITES_LOST && earlier->seq > 1 &&
 	       e->mono_ms - earlier->mono_ms < SAME_LOSS_MS) {
 		const struct event *before = event_log_from(model_events(s->m), earlier->seq - 1);
@@ -452,6 +476,17 @@ static void describe_loss(const struct model *m, const struct event *e,
 
 	data_loss_describe_event(m, e, loss, sizeof(loss));
 	text_format(text, EVENT_DESCRIPTION_BYTES, "%s: %s", e->addr, loss);
+}
+
+/* Soon after the fault of a server, the diagnosis of a replica's link is only a guess. */
+static void describe_broken_link(const struct event *e, enum fact_kind kind,
+				 char text[static EVENT_DESCRIPTION_BYTES])
+{
+	int bytes = kind == IF_FAULT ? (int)e->n[STUCK_DIAGNOSIS_BYTES] : 0;
+
+	text_format(text, EVENT_DESCRIPTION_BYTES, "%s: no data from its master", e->addr);
+	if (bytes > 0)
+		text_append(text, EVENT_DESCRIPTION_BYTES, " (%.*s)", bytes, e->detail);
 }
 
 /* True for a problem of one of several groups that does not name its server. */
@@ -541,6 +576,19 @@ static bool is_link_fault(const struct model *m, const struct server_faults *fau
 	return e->kind == EVENT_REPLICA_STUCK;
 }
 
+/* Servers reconnect one by one to a server that has returned, which looks like a blocked link. */
+static bool is_reconnection(const struct model *m, const struct server_faults *faults,
+			    const struct event *e)
+{
+	if (e->kind != EVENT_CAUSE || !root_kind_is_network((enum root_kind)e->n[CAUSE_KIND]))
+		return false;
+	for (size_t i = 0; i < faults->count; i++)
+		if (faults->items[i].is_over &&
+		    llabs(faults->items[i].to_ms - e->mono_ms) < REVISION_MS)
+			return cause_last_seen_ms(m, e) < e->mono_ms + REVISION_MS;
+	return false;
+}
+
 /* True if a replica was promoted while its master served, and did not replace it. */
 static bool made_second_master(const struct model *m, const struct server_faults *faults,
 			       const struct event *e)
@@ -595,7 +643,7 @@ static enum fact_kind kind_of(const struct model *m, const struct server_faults 
 	    [EVENT_WRITES_SAVED] = IF_MAYBE_LOSS,
 	};
 
-	if (server_faults_cover(m, faults, e) ||
+	if (server_faults_cover(m, faults, e) || is_reconnection(m, faults, e) ||
 	    (e->kind == EVENT_LINK_LOST && access_explains(m, e)))
 		return 0;
 	if (e->kind == EVENT_RESTARTED && outage_event_is_of_master(m, e) &&
@@ -683,6 +731,7 @@ static void add_event(const struct incident_scope *s, const struct server_faults
 	int64_t failover_ms = decided_failover_ms(s->m, e);
 	struct incident_fact fact = {.kind = kind_of(s->m, faults, e),
 				     .node_id = e->node_id,
+				     .is_inexact = is_inexact(e),
 				     .from_ms = failover_ms != 0 ? failover_ms : e->mono_ms};
 	const char *prefix = failover_ms != 0 ? "later, " : "";
 	char text[EVENT_DESCRIPTION_BYTES];
@@ -700,7 +749,10 @@ static void add_event(const struct incident_scope *s, const struct server_faults
 		fact.extent = e->n[KEYS_BEFORE] - e->n[KEYS_AFTER];
 	const struct event *end = e->kind == EVENT_DATA_LOST ? end_of_loss(s, e) : NULL;
 
-	describe_event(s->m, e, text);
+	if (e->kind == EVENT_REPLICA_STUCK && e->what == WHAT_ELSE && e->servers <= 1)
+		describe_broken_link(e, fact.kind, text);
+	else
+		describe_event(s->m, e, text);
 	if (e->kind == EVENT_OWN_ROLE_CHANGED && fact.kind == IF_FAULT)
 		text_format(text, sizeof(text), "%s was made a second master", e->addr);
 	if (end)
@@ -737,7 +789,8 @@ static void add_restart_verdict(const struct model *m, const struct group *g,
 		    r->backup);
 	else if (r->backup[0])
 		incident_fact_add(out, as(fact, IF_KEPT),
-				  "the backup of %s has the overwritten data", r->backup);
+				  "the backup of %s has the data that its resync overwrote",
+				  r->backup);
 }
 
 static bool is_down(const struct node *n)

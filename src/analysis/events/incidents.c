@@ -217,7 +217,7 @@ static size_t fold(struct incident_fact *facts, size_t count)
 			*++last = *f;
 			continue;
 		}
-		last->repeats += f->repeats + 1;
+		last->repeats += f->is_inexact && f->kind < IF_LOSS ? 0 : f->repeats + 1;
 		last->to_ms = f->to_ms > last->to_ms ? f->to_ms : last->to_ms;
 	}
 	count = (size_t)(last - facts) + 1;

@@ -100,11 +100,12 @@ static bool is_explained_by(const struct model *m, const struct server_fault *f,
 		return false;
 	if (kind != ROOT_HOST_DOWN && kind != ROOT_PROCESS_HUNG && kind != ROOT_PROCESS_DOWN)
 		return false;
-	if (cause_event_names_server(cause, f->event->addr))
-		return true;
 	char host[ENDPOINT_TEXT_BYTES];
 
 	/* The node may have left, or have another address by now. */
+	if (cause_event_names_server(cause, f->event->addr) ||
+	    (n && cause_event_names_server(cause, endpoint_format(&n->addr, host))))
+		return true;
 	text_format(host, sizeof(host), "%s", f->event->addr);
 	if (strrchr(host, ':'))
 		*strrchr(host, ':') = '\0';
@@ -212,7 +213,10 @@ bool server_faults_cover(const struct model *m, const struct server_faults *all,
 	return is_named && lost >= e->n[CAUSE_SERVERS];
 }
 
-/* Claims no more than is proven: from outside, a hang looks like lost packets, and a dead host like a cut. */
+/*
+ * Claims no more than is proven. From outside, a hang looks like lost packets or like the last save
+ * of a shutdown, a dead host looks like a cut, and anything on the path can close a connection.
+ */
 static const char *words_of(const struct model *m, const struct server_fault *f)
 {
 	const struct node *n = model_node(m, f->node_id);
@@ -228,14 +232,15 @@ static const char *words_of(const struct model *m, const struct server_fault *f)
 	if (f->cause == ROOT_HOST_DOWN)
 		return f->outcome == OUTCOME_SURVIVED ? "host cut off or frozen"
 						      : "host down or cut off";
-	if (f->cause == ROOT_PROCESS_HUNG && f->outcome != OUTCOME_NOT_KNOWN)
+	if (f->outcome == OUTCOME_SURVIVED && f->cause == ROOT_PROCESS_HUNG)
 		return "hung, or packets to its port were lost";
-	if (!f->is_silent && f->cause != ROOT_PROCESS_HUNG)
-		return f->event->detail[0] ? f->event->detail : "no connection";
+	if (f->outcome == OUTCOME_SURVIVED && f->is_silent)
+		return "hung or unreachable";
+	if (f->precedes_start && f->event->detail[0])
+		return f->event->detail;
 	if (f->began_in_gap)
 		return "fell silent with all others";
-	return f->outcome == OUTCOME_RESTARTED ? "fell silent (host down, or hung)"
-					       : "hung or unreachable";
+	return "out of contact with redoubt";
 }
 
 void server_fault_describe(const struct model *m, const struct server_fault *f,

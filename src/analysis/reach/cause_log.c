@@ -69,7 +69,6 @@ static void record(struct model *m, struct deployment *d, const struct root_caus
 	struct logged_cause *e = obtain_entry(m, d, c->kind);
 	bool is_new = c->subject.count > e->size || c->since_ms > e->last_ms;
 	struct cause_text text;
-	size_t len;
 
 	e->last_ms = m->now_ms;
 	/* Its peers may reach a restarted server before redoubt has reconnected. */
@@ -78,14 +77,11 @@ static void record(struct model *m, struct deployment *d, const struct root_caus
 	cause_describe(&s, c, &text);
 	e->size = (uint32_t)c->subject.count;
 	text_format(e->text, sizeof(e->text), "%s", text.brief);
-	len = strlen(text.brief);
-	if (len > strlen(text.full) || memcmp(text.full, text.brief, len) != 0 ||
-	    text.full[len] == ',')
-		len = strlen(text.full);
-	log_event(m, d,
-		  (struct event_args){.kind = EVENT_CAUSE,
-				      .detail = text.full,
-				      .n = {(int64_t)len, c->kind, (int64_t)c->servers}});
+	log_event(
+	    m, d,
+	    (struct event_args){.kind = EVENT_CAUSE,
+				.detail = text.full,
+				.n = {(int64_t)text.proven_bytes, c->kind, (int64_t)c->servers}});
 }
 
 /* The duration is a lower bound, because finding a cause takes the servers' timeouts. */

@@ -117,8 +117,7 @@ static void describe_ports(const struct root_cause *c, const char *others, struc
 
 static void describe_replication(const char *others, struct cause_text *t)
 {
-	PUT(t->brief, "no replication between %s and %s: network, port, TLS or address", others,
-	    t->subject);
+	PUT(t->brief, "no replication between %s and %s", others, t->subject);
 	PUT(t->todo, "restore the connection between %s and %s", others, t->subject);
 }
 
@@ -255,6 +254,9 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 	} else {
 		describe_own_loss(c, out);
 	}
+	out->proven_bytes = strlen(out->brief);
+	if (c->kind > ROOT_HOST_DOWN && c->is_only_replication)
+		ADD(out->brief, ": network, port, TLS or address");
 	advise_briefly(c, out);
 	advise_on_proxy_error(s->m, c, out);
 	advise_on_versions(s->m, c, out);

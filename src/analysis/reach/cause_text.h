@@ -9,6 +9,7 @@ struct cause_text {
 	char subject[SENTENCE_BYTES]; /* "db1 and db2" */
 	char brief[SENTENCE_BYTES];   /* "host db3 is down or cut off" */
 	char full[SENTENCE_BYTES];    /* with the affected servers and the duration */
+	size_t proven_bytes;          /* of `brief`, before a list of guesses */
 	/* The text of the plan's step for a fault in the network. Other causes have none. */
 	char todo[SENTENCE_BYTES];
 	char todo_brief[SENTENCE_BYTES];

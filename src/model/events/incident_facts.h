@@ -72,6 +72,7 @@ struct incident_fact {
 	bool is_unproven; /* of an outage: clients may have been served in it */
 	bool is_lost_server;    /* redoubt could not reach that server, or logs report it down */
 	bool has_survived;      /* of IF_MASTER_FAULT: the same process answered again */
+	bool is_inexact;        /* its event can come late, and again for the same fact */
 	enum fact_time time;    /* qualifies from_ms */
 	int64_t from_ms, to_ms; /* on the model's clock */
 	int64_t extent;         /* keys of IF_LOSS, bytes of IF_MAYBE_LOSS; 0: not known */

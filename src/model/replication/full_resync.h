@@ -49,6 +49,8 @@ enum link_fault {
 	LINK_FAULT_MASTER_DISK,
 	LINK_FAULT_COUNT
 };
+/* +replica-stuck: the length of its detail without the advice; 0 if it has found no cause */
+enum { STUCK_DIAGNOSIS_BYTES };
 /* The reason why a replica is not replicating. */
 struct replication_fault {
 	int64_t since_ms; /* when replication stopped; 0: unknown */

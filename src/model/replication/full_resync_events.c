@@ -37,10 +37,16 @@ static int64_t count_new_resyncs(const struct node *n, const struct info_facts *
 static void log_stuck(struct model *m, struct node *n, const char *reason)
 {
 	enum event_what what = full_resync_failures(n) > 0 ? WHAT_FAILED_SYNCS : WHAT_ELSE;
+	struct event_args args = {.kind = EVENT_REPLICA_STUCK,
+				  .what = full_resync_repeats(n) ? WHAT_RESYNC : what,
+				  .detail = reason};
+	struct replication_fault fault;
 
+	if (replication_fault_of(m, n, m->now_ms, &fault) && fault.advice[0] &&
+	    text_starts_with(reason, fault.text))
+		args.n[STUCK_DIAGNOSIS_BYTES] = (int64_t)strlen(fault.text);
 	n->sync.stuck_ms = m->now_ms;
-	model_node_event_what(m, EVENT_REPLICA_STUCK, full_resync_repeats(n) ? WHAT_RESYNC : what,
-			      n, reason);
+	model_event_of(m, n, args);
 	m->changed |= TOPIC_HEALTH;
 }
 

@@ -321,6 +321,7 @@ static void a_manual_promotion_precedes_the_sentinels_switch(void **state)
 	shown_master(&w, id_of(&w, "10.0.0.2", 6379), "standalone", 2, 5000, "");
 	write_page(&w);
 	expect("10:31:23 | 10.0.0.2 was promoted", "2 times");
+	expect("was promoted", "clients are sent");
 }
 
 static void a_problem_of_one_shard_names_it(void **state)
@@ -370,7 +371,8 @@ static void a_crash_limits_the_loss(void **state)
 	      "standalone", NEW, 2, 1);
 	tick(&w, 1000);
 	write_page(&w);
-	expect("at most the last 0.8 s of writes to 21001 can be missing", "not known whether");
+	expect("failover to 21002, which can have lost only the last 0.8 s of writes to 21001",
+	       "not known whether");
 }
 
 static void an_earlier_fault_is_named_but_is_no_cause(void **state)
@@ -481,8 +483,206 @@ static void a_removed_shard_can_lose_all_keys(void **state)
 	failover_finish(w.m, f, STEP_ABORTED, ABORT_NO_PROMOTION);
 	f->group_id = UINT32_MAX;
 	write_page(&w);
-	expect("no replica replaced", "aborted");
+	expect("**Action:** none seen", "no replica");
 	expect("can be missing: its shard was removed", "no loss seen");
+}
+
+/* Logs a +cause of the network, as cause_log.c does. */
+static void log_network_cause(struct world *w, const char *text)
+{
+	model_event(w->m, &(struct event_args){.kind = EVENT_CAUSE,
+					       .deployment_id = only_deployment(w)->id,
+					       .detail = text,
+					       .n = {(int64_t)strlen(text), ROOT_LINK_BLOCKED, 0}});
+}
+
+static void lose_and_regain(struct world *w, enum link_state how, const char *reason, int run)
+{
+	tick(w, 20000);
+	info_replica(w, OTHER, OLD, 5000);
+	w->now += 3000;
+	info_master(w, OLD, 5000, "");
+	link_state(w, id_at(w, OTHER), how, reason);
+	w->now += 6000;
+	link_up(w, OTHER);
+	info_replica_as(w, id_at(w, OTHER), "standalone", run, HOST, OLD, 5000,
+			"master_link_status:up\r\n");
+}
+
+static void a_silence_before_a_restart_gets_no_guess(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	lose_and_regain(&w, LINK_SILENT, "no reply", 77);
+	write_page(&w);
+	expect("21003: out of contact with redoubt, and later restarted", "hung");
+}
+
+static void nobody_is_blamed_for_a_closed_connection(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	lose_and_regain(&w, LINK_FAILED, "connection closed by the server", OTHER);
+	write_page(&w);
+	expect("21003: out of contact with redoubt, and returned", "by the server");
+}
+
+static void reconnections_are_no_blocked_link(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	lose_and_regain(&w, LINK_SILENT, "no reply", 77);
+	log_network_cause(&w, "a cannot reach b");
+	write_page(&w);
+	expect("later restarted", "cannot reach");
+}
+
+static void a_diagnosis_has_no_count_and_no_exact_start(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		tick(&w, 20000);
+		log_network_cause(&w, "a cannot reach b");
+	}
+	write_page(&w);
+	expect("**Cause:** a cannot reach b (10:31:27 or earlier)", "2 times");
+}
+
+static void a_cause_is_reported_without_its_guesses(void **state)
+{
+	struct world w = standalone_world();
+	struct root_cause cause = {.kind = ROOT_LINK_BLOCKED,
+				   .subject = {1, {id_at(&w, OLD)}, true},
+				   .others = {1, {id_at(&w, NEW)}, true},
+				   .is_only_replication = true,
+				   .accepts_writes = true};
+	struct cause_text text;
+
+	(void)state;
+	cause_describe(&(struct format_ctx){.m = w.m}, &cause, &text);
+	assert_string_equal(text.full + text.proven_bytes,
+			    ": network, port, TLS or address, and still accepts writes");
+	world_end(&w);
+}
+
+static void a_cause_at_a_new_address_is_the_same_fault(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	link_refused(&w, OTHER);
+	node_get(w.m, id_at(&w, OTHER))->addr.port = 21009;
+	model_event(w.m, &(struct event_args){.kind = EVENT_CAUSE,
+					      .deployment_id = only_deployment(&w)->id,
+					      .detail = HOST ":21009 is down, or a firewall",
+					      .n = {0, ROOT_PROCESS_DOWN, 1}});
+	write_page(&w);
+	expect("crashed or stopped", "firewall");
+}
+
+static void a_broken_link_has_only_a_diagnosed_reason(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	model_node_event(w.m, EVENT_REPLICA_STUCK, model_node(w.m, id_at(&w, NEW)),
+			 "can't reach its master for 18 s");
+	model_event_of(w.m, model_node(w.m, id_at(&w, OTHER)),
+		       (struct event_args){.kind = EVENT_REPLICA_STUCK,
+					   .detail = "cannot log in: set masterauth",
+					   .n = {strlen("cannot log in")}});
+	write_page(&w);
+	expect("21002: no data from its master (10:31", "reach");
+	expect("21003: no data from its master (cannot log in)", "masterauth");
+}
+
+static void a_warning_of_seconds_is_left_out(void **state)
+{
+	struct world w = standalone_world();
+	const struct node *n = model_node(w.m, id_at(&w, NEW));
+
+	(void)state;
+	tick(&w, 20000);
+	model_node_event(w.m, EVENT_PROBLEM, n, "lags");
+	tick(&w, 2000);
+	model_node_event(w.m, EVENT_PROBLEM_OVER, n, "lags");
+	write_page(&w);
+	expect("No incident", "lags");
+}
+
+static void a_loss_is_not_dated_by_its_discovery(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	for (int keys = 500; keys >= 0; keys -= 500) {
+		infof(&w, id_at(&w, OLD),
+		      INFO_HEAD "uptime_in_seconds:%d\r\nloading:0\r\nrole:master\r\n# Keyspace\r\n"
+				"db0:keys=%d,expires=0,avg_ttl=0\r\n",
+		      "standalone", keys ? OLD : 77, keys + 1, keys);
+		tick(&w, 2000);
+	}
+	write_page(&w);
+	expect("**Data:** 21001: 500 keys lost", "| 21001: 500 keys lost");
+}
+
+static void counted_stray_writes_are_stated_once(void **state)
+{
+	struct world w = world_new();
+	struct failover_record *f = start_in_failover(&w);
+
+	(void)state;
+	f->old_wrote = true;
+	f->stray_changes = 98;
+	f->discarded_ms = w.now;
+	tick(&w, 3000);
+	failover_tell_loss(w.m, f);
+	write_page(&w);
+	expect("accepted at least 98 writes", "are lost");
+}
+
+static void a_fault_before_the_start_leaves_the_data_unknown(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, OLD);
+	target(&w, NEW);
+	link_up(&w, OLD);
+	info_master(&w, OLD, 5000, "");
+	link_refused(&w, NEW);
+	tick(&w, 5000);
+	link_up(&w, NEW);
+	info_replica(&w, NEW, OLD, 5000);
+	write_page(&w);
+	expect("**Data:** not known", "no loss seen");
+}
+
+static void the_outage_of_a_removed_shard_is_not_the_clusters(void **state)
+{
+	struct world w = shown_cluster("master", " 5461-10922", true);
+	struct event_args args = {.kind = EVENT_WRITES_REFUSED,
+				  .deployment_id = only_deployment(&w)->id,
+				  .group_id = UINT32_MAX,
+				  .addr = HOST ":7009",
+				  .detail = "out of memory"};
+
+	(void)state;
+	tick(&w, 20000);
+	model_event(w.m, &args);
+	tick(&w, 5000);
+	args.kind = EVENT_WRITES_REFUSED_OVER;
+	model_event(w.m, &args);
+	write_page(&w);
+	expect("**Outage:** one shard: writes refused", "**Outage:** writes");
 }
 
 int main(void)
@@ -512,6 +712,18 @@ int main(void)
 	    cmocka_unit_test(an_inferred_promotion_has_no_exact_time),
 	    cmocka_unit_test(the_pause_of_a_backup_blocks_a_second_master),
 	    cmocka_unit_test(a_removed_shard_can_lose_all_keys),
+	    cmocka_unit_test(a_silence_before_a_restart_gets_no_guess),
+	    cmocka_unit_test(nobody_is_blamed_for_a_closed_connection),
+	    cmocka_unit_test(reconnections_are_no_blocked_link),
+	    cmocka_unit_test(a_diagnosis_has_no_count_and_no_exact_start),
+	    cmocka_unit_test(a_cause_is_reported_without_its_guesses),
+	    cmocka_unit_test(a_cause_at_a_new_address_is_the_same_fault),
+	    cmocka_unit_test(a_broken_link_has_only_a_diagnosed_reason),
+	    cmocka_unit_test(a_warning_of_seconds_is_left_out),
+	    cmocka_unit_test(a_loss_is_not_dated_by_its_discovery),
+	    cmocka_unit_test(counted_stray_writes_are_stated_once),
+	    cmocka_unit_test(a_fault_before_the_start_leaves_the_data_unknown),
+	    cmocka_unit_test(the_outage_of_a_removed_shard_is_not_the_clusters),
 	};
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);
 
