@@ -533,12 +533,26 @@ static bool is_dated(const struct item *i)
 	       i->fact->kind <= IF_SUSPECTED || is_period(i->fact);
 }
 
+/* True for a fault that the first reply after the silence of a master has shown. */
+static bool is_found_on_return(const struct choice *c, const struct item *i)
+{
+	if (c->r->o->logs || !i->fact || (i->row != ROW_CAUSE && i->row != ROW_ALSO))
+		return false;
+	for (const struct incident_fact *f = c->facts; f < c->end; f++)
+		if (f->kind == IF_UNREACHABLE && !f->is_open &&
+		    llabs(i->at_ms - f->to_ms) <= POLL_SLACK_MS)
+			return true;
+	return false;
+}
+
 /* An outage that the first poll finds has begun at an unknown time, and so has its cause. */
 static bool may_be_earlier(const struct choice *c, const struct item *i)
 {
 	const struct deployment *d = c->r->d;
 
-	if (i->fact->time == TIME_OR_EARLIER || i->fact->is_inexact)
+	if (i->fact && (i->fact->time == TIME_OR_EARLIER || i->fact->is_inexact))
+		return true;
+	if (is_found_on_return(c, i))
 		return true;
 	if (c->r->o->logs || i->row == ROW_NOTES || i->at_ms - d->complete_ms > FIRST_POLL_MS)
 		return false;
@@ -550,6 +564,14 @@ static bool may_be_earlier(const struct choice *c, const struct item *i)
 	return false;
 }
 
+/* Returns what qualifies the item's time, or NULL. */
+static const char *time_doubt(const struct choice *c, const struct item *i)
+{
+	if (may_be_earlier(c, i))
+		return "or earlier";
+	return i->fact && i->fact->time == TIME_OR_LATER ? "or later" : NULL;
+}
+
 static void add_date(const struct choice *c, const struct item *i, struct buf *out)
 {
 	bool has_end = i->row == ROW_OUTAGE && i->fact->to_ms - i->at_ms >= 1000 &&
@@ -557,10 +579,8 @@ static void add_date(const struct choice *c, const struct item *i, struct buf *o
 
 	buf_addstr(out, i->row == ROW_OUTAGE && !has_end ? " (from " : " (");
 	report_add_time(c->r, i->at_ms, &c->in->from_ms, out);
-	if (may_be_earlier(c, i))
-		buf_addstr(out, " or earlier");
-	else if (i->fact->time == TIME_OR_LATER)
-		buf_addstr(out, " or later");
+	if (time_doubt(c, i))
+		buf_addf(out, " %s", time_doubt(c, i));
 	if (has_end) {
 		buf_addstr(out, " to ");
 		report_add_time(c->r, i->fact->to_ms, &c->in->from_ms, out);
@@ -649,8 +669,10 @@ static size_t write_page(const struct choice *c)
 	for (const struct item *i = shown; i < shown + count; i++) {
 		if (!i->is_in_timeline)
 			continue;
-		p->moments[p->moment_count++] = (struct page_moment){i->at_ms, i->text};
-		words += 1 + count_words(i->text);
+		const char *doubt = time_doubt(c, i);
+
+		p->moments[p->moment_count++] = (struct page_moment){i->at_ms, doubt, i->text};
+		words += 1 + (doubt ? count_words(doubt) : 0) + count_words(i->text);
 	}
 	free(shown);
 	return words;

@@ -24,6 +24,7 @@ enum page_row {
 
 struct page_moment {
 	int64_t at_ms;
+	const char *doubt; /* follows the time, as in "or earlier"; NULL: none */
 	const char *text;
 };
 

@@ -83,6 +83,8 @@ static void add_markdown(struct report *r, const struct incidents *all, const st
 	for (size_t i = 0; i < page.moment_count; i++) {
 		buf_addstr(r->out, "| ");
 		report_add_time(r, page.moments[i].at_ms, &in->from_ms, r->out);
+		if (page.moments[i].doubt)
+			buf_addf(r->out, " %s", page.moments[i].doubt);
 		buf_addstr(r->out, " | ");
 		report_text(r, page.moments[i].text);
 		buf_addstr(r->out, " |\n");
@@ -178,9 +180,14 @@ void report_incident_text(struct report *r, const struct incidents *all, const s
 			    columns);
 	buf_addch(r->out, '\n');
 	for (size_t i = 0; i < page.moment_count; i++) {
-		report_time(report_wall(r, page.moments[i].at_ms), time);
+		const struct page_moment *moment = &page.moments[i];
+		const char *text =
+		    moment->doubt ? arena_format(&page.texts, "%s: %s", moment->doubt, moment->text)
+				  : moment->text;
+
+		report_time(report_wall(r, moment->at_ms), time);
 		time[strcspn(time, ".")] = '\0';
-		report_wrap(r->out, time, LABEL_COLUMNS, page.moments[i].text, columns);
+		report_wrap(r->out, time, LABEL_COLUMNS, text, columns);
 	}
 	buf_addch(r->out, '\n');
 	report_page_free(&page);

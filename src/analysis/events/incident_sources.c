@@ -700,7 +700,7 @@ static void add_gap(const struct incident_scope *s, const struct event *e,
 	if (e->kind == EVENT_UNWATCHED)
 		incident_fact_add(out, fact, "not watched for %s", length);
 	else
-		incident_fact_add(out, fact, "no server answered redoubt for %s%s", length,
+		incident_fact_add(out, fact, "no host answered redoubt for %s%s", length,
 				  fact.is_open ? ", not over" : "");
 }
 

@@ -74,6 +74,7 @@ static void an_outage_can_precede_the_first_poll(void **state)
 	write_page(&w);
 	expect("**Outage:** no answer from the master for at least 13 s", "extent not known");
 	expect(" or earlier)", "at most");
+	expect(" or earlier | no answer from the master", "at most");
 }
 
 static void a_hang_begins_with_the_last_reply(void **state)
@@ -122,6 +123,27 @@ static void a_restart_of_the_master_is_a_cause(void **state)
 	write_page(&w);
 	expect("**Cause:** 21001 (master): crashed or stopped, and later restarted",
 	       "no loss seen");
+}
+
+static void a_fault_that_a_returning_master_shows_may_be_older(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	info_master(&w, OLD, 5000, "");
+	link_state(&w, id_at(&w, OLD), LINK_SILENT, "no reply");
+	for (int i = 0; i < 14; i++) {
+		tick(&w, 1000);
+		info_replica(&w, OTHER, OLD, 5000);
+	}
+	link_up(&w, OLD);
+	for (int i = 0; i < 8; i++) {
+		info_master(&w, OLD, 5000, "min_slaves_good_slaves:0\r\n");
+		tick(&w, 1000);
+	}
+	write_page(&w);
+	expect(" or earlier | 21001 refuses writes", "or later");
 }
 
 static void a_stall_of_the_master_makes_clients_wait(void **state)
@@ -238,7 +260,7 @@ static void an_outage_that_begins_without_contact_has_two_limits(void **state)
 	tick(&w, 1000);
 	write_page(&w);
 	expect("**Outage:** between 19 s and 40 s in all", "lost contact");
-	expect("no server answered redoubt for 21 s", "**Cause:** not known");
+	expect("no host answered redoubt for 21 s", "**Cause:** not known");
 }
 
 static void a_master_that_was_only_silent_sets_no_lower_limit(void **state)
@@ -693,6 +715,7 @@ int main(void)
 	    cmocka_unit_test(a_hang_begins_with_the_last_reply),
 	    cmocka_unit_test(a_quick_restart_of_a_cluster_master_is_an_outage),
 	    cmocka_unit_test(a_restart_of_the_master_is_a_cause),
+	    cmocka_unit_test(a_fault_that_a_returning_master_shows_may_be_older),
 	    cmocka_unit_test(a_stall_of_the_master_makes_clients_wait),
 	    cmocka_unit_test(a_silent_master_is_a_possible_outage),
 	    cmocka_unit_test(one_peers_timeout_does_not_prove_that_there_is_no_master),
