@@ -52,7 +52,8 @@ static void add_replica(struct topo_row *row, const struct view_context *c, cons
 {
 	const struct topo_row own = topology_node_row(c, row->texts, n->id, row->group_id);
 	const char *name = node_short_name(c->model, n);
-	bool is_up = !node_is_down(c->model, n) && (row->silent || !server_is_unlinked(n));
+	bool has_data = !server_was_loading(n) && (row->silent || !server_is_unlinked(n));
+	bool is_up = has_data && !node_is_down(c->model, n);
 	bool is_first_out = !is_up && row->replicas_up == row->replicas;
 
 	row->replicas++;

@@ -219,6 +219,21 @@ static void test_settings_are_marked(void **state)
 	model_free(w.m);
 }
 
+static void test_loading_replica_is_not_counted(void **state)
+{
+	struct world s = shown_set();
+
+	(void)state;
+	kill_master(&s);
+	info_replica_as(&s, id_of(&s, "10.0.0.2", 6379), "standalone", 77, "10.0.0.1", 6379, 1,
+			"master_link_status:down\r\nloading:1\r\n");
+	char *text = draw_fresh(&fleet_view, &s, "", 12, 80);
+
+	assert_has(line_with(text, "✖ mymaster"), " 2/3 ");
+	free(text);
+	model_free(s.m);
+}
+
 static void test_kinds(void **state)
 {
 	struct world s = shown_set(), cl = shown_cluster("master,fail", " 5461-10922", false);
@@ -379,6 +394,7 @@ cmocka_unit_test(a_sorted_table_keeps_the_master_under_the_cursor),
 	    cmocka_unit_test(an_order_without_a_visible_title_is_named),
 cmocka_unit_test(a_master_is_found_from_another_deployment), cmocka_unit_test(test_selection_stays),
 	    cmocka_unit_test(test_sort_and_filter), cmocka_unit_test(test_settings_are_marked),
+	    cmocka_unit_test(test_loading_replica_is_not_counted),
 	    cmocka_unit_test(test_kinds),
 	    cmocka_unit_test(a_master_that_reconnects_has_its_groups_health),
 	    cmocka_unit_test(a_deployments_row_names_its_problem),
