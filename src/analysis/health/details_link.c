@@ -148,6 +148,16 @@ static void waited(const struct detail *d)
 		      units_age(d->now_ms - since_ms, age));
 }
 
+/* Where redoubt cannot reach a replica, only its master's list shows that it has failed. */
+static void left_master(const struct detail *d)
+{
+	const struct node *master = model_node(d->m, d->n->listed_by);
+
+	if (master && node_answers(master) && node_says_master(master) &&
+	    d->n->lag_at_ms != master->info_at_ms)
+		WRITE(d, "its master has lost it");
+}
+
 /*
  * Suggests a --map option for an unreachable announced address (NAT, containers). The guess is the
  * same port on the host of the seed node.
@@ -262,6 +272,7 @@ const struct placeholder link_placeholders[] = {
     {"reporters", reporters, 0},
     {"waited", waited, NODE},
     {"way", map_hint, NODE},
+    {"left master", left_master, NODE},
     {"out of reach", out_of_reach, 0},
     {"entries", duplicate_entries, NODE | GROUP},
     {"own host", announced_host, NODE},

@@ -649,7 +649,7 @@ NODE_WARNING(LINK_DOWN, .name = "link-down",
 	     .brief = "[is {reported}|can't reach its master]", .family = FAMILY_REPLICATION,
 	     .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_LINK)
 NODE_WARNING(OUT_OF_REACH, .name = "out-of-reach",
-	     .words = "not reachable from here: {reason}[; {way}]",
+	     .words = "[{left master}; ]not reachable from here: {reason}[; {way}]",
 	     .brief = "not reachable from here",
 	     .todo = "[{options}|{way}][{in full}. {next options}]", .relation = RELATION_SYMPTOM,
 	     .remedies = {REMEDY_OWN_SETTINGS})

@@ -160,6 +160,23 @@ static void unreachable_node_warns_if_others_are_reachable(void **state)
 	world_end(&w);
 }
 
+static void hidden_replica_that_leaves_its_masters_list_says_so(void **state)
+{
+	struct world w = world_new();
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 10,
+		    "connected_slaves:1\r\nslave0:ip=" HOST
+		    ",port=21002,state=online,offset=10,lag=0\r\n");
+	link_state(&w, id_at(&w, 21002), LINK_FAILED, "no connection within 2 s");
+	assert_lacks(node_verdict(&w, 21002).text, "has lost it");
+	w.now += 1000;
+	info_master(&w, 21001, 10, "connected_slaves:0\r\n");
+	assert_has(node_verdict(&w, 21002).text, "its master has lost it; not reachable from here");
+	world_end(&w);
+}
+
 static void nodes_reported_up_by_cluster_peer_are_healthy(void **state)
 {
 	struct world w = one_cluster_node(OF_THREE);
@@ -342,6 +359,7 @@ int main(void)
 	    cmocka_unit_test(master_reported_down_by_sentinel_is_critical),
 	    cmocka_unit_test(old_master_keeps_its_downtime_after_the_switch),
 	    cmocka_unit_test(unreachable_node_warns_if_others_are_reachable),
+	    cmocka_unit_test(hidden_replica_that_leaves_its_masters_list_says_so),
 	    cmocka_unit_test(nodes_reported_up_by_cluster_peer_are_healthy),
 	    cmocka_unit_test(master_reported_failed_by_cluster_peer_is_critical),
 	    cmocka_unit_test(report_from_before_disconnect_is_ignored),
