@@ -782,15 +782,12 @@ static void add_restart_verdict(const struct model *m, const struct group *g,
 		    has_restarted
 			? "not known whether the restart lost writes"
 			: "no loss seen, but not known whether it has all that its replicas had");
-	if (r->backup[0] && r->verdict == VERDICT_NOT_KNOWN)
-		incident_fact_add(
-		    out, as(fact, IF_NOT_KNOWN),
-		    "no loss seen; if %s had writes that the master lacks, they are in its backup",
-		    r->backup);
-	else if (r->backup[0])
-		incident_fact_add(out, as(fact, IF_KEPT),
-				  "the backup of %s has the data that its resync overwrote",
-				  r->backup);
+	bool is_unknown = r->verdict == VERDICT_NOT_KNOWN;
+
+	if (r->backup[0])
+		incident_fact_add(out, as(fact, is_unknown ? IF_NOT_KNOWN : IF_KEPT),
+				  "%s%s has a backup, which lacks any writes that followed it",
+				  is_unknown ? "no loss seen; " : "", r->backup);
 }
 
 static bool is_down(const struct node *n)

@@ -146,6 +146,25 @@ static void a_fault_that_a_returning_master_shows_may_be_older(void **state)
 	expect(" or earlier | 21001 refuses writes", "or later");
 }
 
+static void a_backup_is_not_said_to_be_complete(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	link_refused(&w, OLD);
+	tick(&w, 5000);
+	link_up(&w, OLD);
+	info_master_as(&w, id_at(&w, OLD), "standalone", 77, 5000, "");
+	struct loss_record *r = &group_get(w.m, node_at(&w, OLD)->group_id)->loss.record;
+
+	r->verdict = VERDICT_NOT_KNOWN;
+	r->at_ms = w.now;
+	text_format(r->backup, sizeof(r->backup), "%s:%d", HOST, OTHER);
+	write_page(&w);
+	expect("21003 has a backup, which lacks any writes that followed it", "are in its backup");
+}
+
 static void a_stall_of_the_master_makes_clients_wait(void **state)
 {
 	struct world w = standalone_world();
@@ -716,6 +735,7 @@ int main(void)
 	    cmocka_unit_test(a_quick_restart_of_a_cluster_master_is_an_outage),
 	    cmocka_unit_test(a_restart_of_the_master_is_a_cause),
 	    cmocka_unit_test(a_fault_that_a_returning_master_shows_may_be_older),
+	    cmocka_unit_test(a_backup_is_not_said_to_be_complete),
 	    cmocka_unit_test(a_stall_of_the_master_makes_clients_wait),
 	    cmocka_unit_test(a_silent_master_is_a_possible_outage),
 	    cmocka_unit_test(one_peers_timeout_does_not_prove_that_there_is_no_master),
