@@ -35,6 +35,7 @@
 #include "model/hooks.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/server_timing.h"
+#include "model/sentinel/unlisted.h"
 #include "model/store.h"
 #include "model/replication/second_master.h"
 #include "analysis/state/server_state.h"
@@ -474,6 +475,12 @@ static bool copied_data(const struct info_facts *c, const struct info_facts *mas
 	       bytes / (c->uptime_s + 1) / 2 > master->master_repl_offset / (master->uptime_s + 1);
 }
 
+/* True if replica c kept its data through its master's promotion: a full resync clears replid2. */
+static bool has_continued(const struct info_facts *c, const struct info_facts *master)
+{
+	return replid_is_set(c->replid2) && strcmp(c->replid2, master->replid2) == 0;
+}
+
 /*
  * True if replica c once had data that its restarted master never had: it shows more
  * changes, saves or a resync, or its peak memory was much higher.
@@ -488,9 +495,10 @@ static bool held_data(const struct info_facts *c, const struct info_facts *maste
 		       master->keys_loaded == 0;
 	if (c->keys > 0)
 		return false;
+	bool has_saved = c->rdb_saves > 0 && c->replica_count == 0 && !has_continued(c, master);
+
 	if (master->rdb_changes_since_last_save == 0 &&
-	    (c->rdb_changes_since_last_save > 0 || (c->rdb_saves > 0 && c->replica_count == 0) ||
-	     copied_data(c, master)))
+	    (c->rdb_changes_since_last_save > 0 || has_saved || copied_data(c, master)))
 		return true;
 	return c->peak_memory_bytes - c->used_memory_bytes >= HINT_BYTES &&
 	       c->used_memory_bytes < c->peak_memory_bytes / 4;

@@ -57,6 +57,31 @@ static void replicated_bytes_reveal_earlier_data_loss(void **state)
 	world_end(&w);
 }
 
+#define FORMER_ID "master_replid2:0000000000000000000000000000000000000007\r\n"
+
+static void a_save_before_a_switchover_does_not_imply_data_loss(void **state)
+{
+	(void)state;
+	for (int has_continued = 0; has_continued < 2; has_continued++) {
+		struct world w = world_new();
+		char lines[300];
+
+		target(&w, 21001);
+		link_up(&w, 21001);
+		master_info_with(
+		    &w, LISTED(0, 21002, 0) "uptime_in_seconds:20\r\n"
+					    "rdb_changes_since_last_save:0\r\n" FORMER_ID EMPTY);
+		link_up(&w, 21002);
+		snprintf(lines, sizeof(lines),
+			 "uptime_in_seconds:60\r\nrdb_changes_since_last_save:0\r\n"
+			 "rdb_saves:1\r\n%s" EMPTY,
+			 has_continued ? FORMER_ID : "");
+		replica_info_with(&w, lines);
+		assert_int_equal(group_of(&w, 21001)->loss.since_ms == 0, has_continued);
+		world_end(&w);
+	}
+}
+
 static void pings_and_messages_do_not_imply_data_loss(void **state)
 {
 	struct world w = emptied(20, 0, 0, 9000);
@@ -266,6 +291,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(replicated_bytes_reveal_earlier_data_loss),
 	    cmocka_unit_test(refused_logins_do_not_imply_data_loss),
+	    cmocka_unit_test(a_save_before_a_switchover_does_not_imply_data_loss),
 	    cmocka_unit_test(pings_and_messages_do_not_imply_data_loss),
 	    cmocka_unit_test(former_master_replicating_empty_node_is_data_loss),
 	    cmocka_unit_test(old_master_refusing_password_is_critical),
