@@ -149,10 +149,20 @@ static void cause(struct report *r, const struct failover_record *f)
 	buf_addch(r->out, '\n');
 }
 
+/* Returns the known votes for the leading Sentinel. `logs` may be NULL. */
+static size_t votes_of(const struct server_logs *logs, const struct failover_record *f)
+{
+	size_t votes = 0, peers = logs ? server_logs_evidence(logs, f)->peer_votes : 0;
+
+	for (size_t i = 0; i < f->observer_count; i++)
+		votes += f->observers[i].voted_ms != 0;
+	return peers > 0 && peers >= votes ? peers + 1 : votes;
+}
+
 static void leader(struct report *r, const struct failover_record *f)
 {
 	char epoch[UNITS_BYTES];
-	size_t votes = incident_votes(r->o->logs, f);
+	size_t votes = votes_of(r->o->logs, f);
 	if (f->kind == KIND_SENTINEL) {
 		buf_addstr(r->out, failover_was_only_tried(f) ? "- Tried by: " : "- Led by: ");
 		report_text(r, f->leader[0] != '\0' ? f->leader : "not known");

@@ -512,7 +512,7 @@ static void write_total(const struct choice *c, struct buf *out)
 	units_duration(most.ms, most_text);
 	if (most.separate > 1)
 		buf_addf(out, "%zu periods, ", most.separate);
-	if (most.ms - seen.ms < POLL_SLACK_MS)
+	if (strcmp(least_text, most_text) == 0)
 		buf_addf(out, "%s%s", most.is_open ? "at least " : "", least_text);
 	else if (seen.periods == 0)
 		buf_addf(out, "possibly %s%s", most_text, most.is_open ? " or more" : "");

@@ -28,15 +28,6 @@
 #define ELECTION_MS   3000  /* from +odown to the start of an automatic failover */
 #define SAME_LOSS_MS  10000 /* between two events about one loss */
 
-size_t incident_votes(const struct server_logs *logs, const struct failover_record *f)
-{
-	size_t votes = 0, peers = logs ? server_logs_evidence(logs, f)->peer_votes : 0;
-
-	for (size_t i = 0; i < f->observer_count; i++)
-		votes += f->observers[i].voted_ms != 0;
-	return peers > 0 && peers >= votes ? peers + 1 : votes;
-}
-
 static struct incident_fact as(struct incident_fact fact, enum fact_kind kind)
 {
 	fact.kind = kind;
@@ -89,7 +80,6 @@ static void add_promotion(const struct incident_scope *s, const struct failover_
 	bool by_sentinels =
 	    f->kind == KIND_SENTINEL &&
 	    (f->leader[0] || (f->step_ms[STEP_SWITCHED] != 0 && f->cause == CAUSE_CRASH));
-	size_t votes = incident_votes(s->logs, f);
 	char how[SENTENCE_BYTES] = "";
 
 	if (lines && lines->was_master) {
@@ -110,9 +100,6 @@ static void add_promotion(const struct incident_scope *s, const struct failover_
 			    name_of(s, f->old_master));
 	else if (f->old_master[0] && (f->cause != CAUSE_CRASH || f->kind == KIND_CLUSTER))
 		text_append(how, sizeof(how), " to replace %s", name_of(s, f->old_master));
-	if (by_sentinels && votes > 1)
-		text_append(how, sizeof(how), ", with %zu votes%s", votes,
-			    s->logs ? " logged" : "");
 	/* A server that was down or cut off learns of the promotion late. */
 	bool is_late = f->origin == FAILOVER_LOGGED && fact.from_ms == f->step_ms[STEP_SWITCHED] &&
 		       f->leader_id == 0 &&
@@ -331,8 +318,9 @@ static void add_failover(const struct incident_scope *s, const struct server_fau
 	/* A failed action of redoubt's has its own event. */
 	if (f->cause >= CAUSE_MANUAL && (lines || replaced_ms != 0 || f->cause == CAUSE_MANUAL) &&
 	    (f->step_ms[STEP_SDOWN] | f->step_ms[STEP_ODOWN]) == 0 && f->logged_fate == FATE_NONE)
-		incident_fact_add(out, as(fact, IF_REQUEST), "%s requested a failover",
-				  f->operator_name[0] ? f->operator_name : "an operator or a tool");
+		incident_fact_add(out, as(fact, IF_REQUEST), "%s requested a %s",
+				  f->operator_name[0] ? f->operator_name : "an operator or a tool",
+				  lines && was_only_detached(s, f) ? "promotion" : "failover");
 }
 
 /* --- events ----------------------------------------------------------------------------------- */
@@ -830,7 +818,7 @@ static void add_present(const struct incident_scope *s, struct incident_facts *o
 	headline_of(s->m, s->d, &v, s->now_ms, &h);
 	name_down_servers(s, &h, out);
 	headline_join(&h, false, text, sizeof(text));
-	incident_fact_add(out, fact, "now %s%s%s", h.state, text[0] ? ", " : "", text);
+	incident_fact_add(out, fact, "redoubt showed %s%s%s", h.state, text[0] ? ", " : "", text);
 	for (size_t i = 0; i < out->count; i++)
 		has_outage |= fact_kind_info(out->items[i].kind)->weight == WEIGHT_MAJOR &&
 			      s->now_ms - out->items[i].to_ms < INCIDENT_GAP_MS;

@@ -36,7 +36,5 @@ void incident_facts_collect(const struct incident_scope *s, struct incident_fact
 /* The part of that which is about observed outages, also possible ones, and about lost servers. */
 void incident_facts_add_outages(const struct incident_scope *s, const struct server_faults *faults,
 				struct incident_facts *out);
-/* Returns the known votes for the leading Sentinel. `logs` may be NULL. */
-size_t incident_votes(const struct server_logs *logs, const struct failover_record *f);
 
 #endif

@@ -14,6 +14,7 @@
 #define NEW_PROCESS_MS                                                                             \
 	5000 /* a younger one may have restarted in a fault that redoubt did not see */
 #define UPTIME_ROUNDING_MS 1000
+#define DIAGNOSIS_MS       5000 /* by which a +cause can precede or follow its fault */
 
 struct fault_scan {
 	const struct model *m;
@@ -90,16 +91,10 @@ static bool lasts_until(const struct server_fault *f, const struct event *e)
 	return f->from_ms <= e->mono_ms && e->mono_ms <= f->to_ms;
 }
 
-static bool is_explained_by(const struct model *m, const struct server_fault *f,
-			    const struct event *cause)
+static bool is_named_by(const struct model *m, const struct server_fault *f,
+			const struct event *cause)
 {
 	const struct node *n = model_node(m, f->node_id);
-	int64_t kind = cause->n[CAUSE_KIND];
-
-	if (!lasts_until(f, cause))
-		return false;
-	if (kind != ROOT_HOST_DOWN && kind != ROOT_PROCESS_HUNG && kind != ROOT_PROCESS_DOWN)
-		return false;
 	char host[ENDPOINT_TEXT_BYTES];
 
 	/* The node may have left, or have another address by now. */
@@ -113,13 +108,20 @@ static bool is_explained_by(const struct model *m, const struct server_fault *f,
 	       (n && cause_event_names_host(cause, node_host(n)));
 }
 
+static bool blames_servers(const struct event *cause)
+{
+	int64_t kind = cause->n[CAUSE_KIND];
+
+	return kind == ROOT_HOST_DOWN || kind == ROOT_PROCESS_HUNG || kind == ROOT_PROCESS_DOWN;
+}
+
 /* A host that is down replaces a first guess. A later refusal only shows that the host is back. */
 static void read_cause(const struct fault_scan *s, const struct event *e)
 {
 	for (size_t i = 0; i < s->out->count; i++) {
 		struct server_fault *f = &s->out->items[i];
 
-		if (is_explained_by(s->m, f, e) &&
+		if (blames_servers(e) && lasts_until(f, e) && is_named_by(s->m, f, e) &&
 		    (f->cause == ROOT_NONE || e->n[CAUSE_KIND] == ROOT_HOST_DOWN))
 			f->cause = (enum root_kind)e->n[CAUSE_KIND];
 	}
@@ -198,6 +200,14 @@ const struct server_fault *server_fault_between(const struct server_faults *all,
 	return NULL;
 }
 
+/* Its peers can report a server as reachable for some seconds after it has failed. */
+static bool supersedes(const struct server_fault *f, const struct event *cause)
+{
+	if (cause->n[CAUSE_KIND] == ROOT_REDOUBT_CUT_OFF)
+		return f->cause != ROOT_NONE || f->outcome == OUTCOME_RESTARTED;
+	return blames_servers(cause);
+}
+
 bool server_faults_cover(const struct model *m, const struct server_faults *all,
 			 const struct event *e)
 {
@@ -206,9 +216,11 @@ bool server_faults_cover(const struct model *m, const struct server_faults *all,
 
 	if (e->kind != EVENT_CAUSE)
 		return is_fault(m, e);
-	for (size_t i = 0; i < all->count; i++) {
-		lost += lasts_until(&all->items[i], e);
-		is_named |= is_explained_by(m, &all->items[i], e);
+	for (const struct server_fault *f = all->items; f < all->items + all->count; f++) {
+		if (e->mono_ms < f->from_ms - DIAGNOSIS_MS || e->mono_ms > f->to_ms + DIAGNOSIS_MS)
+			continue;
+		lost++;
+		is_named |= supersedes(f, e) && is_named_by(m, f, e);
 	}
 	return is_named && lost >= e->n[CAUSE_SERVERS];
 }
@@ -224,14 +236,14 @@ static const char *words_of(const struct model *m, const struct server_fault *f)
 			  (!f->is_over && n && n->link.cause == LINK_CAUSE_REFUSED);
 	bool was_closed = !f->is_silent && !f->precedes_start;
 
-	if (was_closed && f->outcome != OUTCOME_SURVIVED &&
-	    (is_refused || f->outcome == OUTCOME_RESTARTED || f->cause == ROOT_HOST_DOWN))
-		return f->cause == ROOT_HOST_DOWN
-			   ? "crashed or stopped, with its host down or cut off"
-			   : "crashed or stopped";
+	if (f->cause == ROOT_HOST_DOWN && f->outcome == OUTCOME_SURVIVED)
+		return "host cut off or frozen";
 	if (f->cause == ROOT_HOST_DOWN)
-		return f->outcome == OUTCOME_SURVIVED ? "host cut off or frozen"
-						      : "host down or cut off";
+		return was_closed ? "disconnected, then host down or cut off"
+				  : "host down or cut off";
+	if (was_closed && f->outcome != OUTCOME_SURVIVED &&
+	    (is_refused || f->outcome == OUTCOME_RESTARTED))
+		return "crashed or stopped";
 	if (f->outcome == OUTCOME_SURVIVED && f->cause == ROOT_PROCESS_HUNG)
 		return "hung, or packets to its port were lost";
 	if (f->outcome == OUTCOME_SURVIVED && f->is_silent)

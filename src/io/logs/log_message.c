@@ -115,7 +115,6 @@ static const struct pattern {
     {"Failed trying to load the ", LOG_WARNING, WARN_SYNC_LOAD},
     {"Failed opening %* for saving", LOG_WARNING, WARN_RDB_WRITE},
     {"Fail to fsync the AOF file", LOG_WARNING, WARN_AOF_WRITE},
-    {"Failed to read response from the server", LOG_WARNING, WARN_HANDSHAKE},
     {"Failed listening on port", LOG_WARNING, WARN_PORT},
     {"Failed to configure TLS", LOG_WARNING, WARN_TLS},
     {"Failed to resolve hostname", LOG_WARNING, WARN_RESOLVE},

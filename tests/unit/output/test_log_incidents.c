@@ -91,7 +91,7 @@ static void one_observer_does_not_date_a_failover(void **state)
 	line("800:X", -32400, "+sdown " MASTER);
 	fail_over(0);
 	expect("unreachable for at least 1.0 s plus down-after", "after 9 h");
-	expect("with 3 votes", "1 vote");
+	expect("epoch 4, 3 votes", "1 vote");
 	line("800:X", -30, "+sdown " MASTER);
 	fail_over(0);
 	line("800:X", 1, "+switch-master m db1 1 db2 1");
@@ -318,6 +318,18 @@ static void a_detached_replica_leaves_its_master_in_service(void **state)
 	line("500:M", 200, "Disconnecting timedout replica");
 	line("600:M", 210, "MASTER MODE enabled (user request from 'id=4 cmd=replicaof')");
 	expect("db2:1 is master", "db1:1 is master");
+	first_sync();
+	line("600:M", 210, "MASTER MODE enabled (user request from 'id=4 cmd=replicaof')");
+	expect("requested a promotion", "requested a failover");
+}
+
+static void two_lines_about_one_handshake_count_once(void **state)
+{
+	(void)state;
+	first_sync();
+	line("600:S", 210, "Failed to read response from the server: Success");
+	line("600:S", 210, "Master did not respond to command during SYNC handshake");
+	expect("failed the replication handshake", "2 times");
 }
 
 static void a_late_message_in_a_cluster_moves_no_clock(void **state)
@@ -1142,6 +1154,7 @@ static const struct CMUnitTest tests[] = {
     cmocka_unit_test(a_possible_refusal_has_no_length),
     cmocka_unit_test(a_detached_replica_is_no_master_for_the_sentinels),
     cmocka_unit_test(consequences_are_no_causes),
+    cmocka_unit_test(two_lines_about_one_handshake_count_once),
     cmocka_unit_test(only_syncs_with_this_process_count),
     cmocka_unit_test(a_master_with_two_names_counts_once),
     cmocka_unit_test(a_cluster_node_keeps_its_identity_at_a_new_address),

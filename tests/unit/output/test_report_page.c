@@ -611,6 +611,14 @@ static void a_cause_is_reported_without_its_guesses(void **state)
 	world_end(&w);
 }
 
+static void log_cause(struct world *w, enum root_kind kind, const char *text)
+{
+	model_event(w->m, &(struct event_args){.kind = EVENT_CAUSE,
+					       .deployment_id = only_deployment(w)->id,
+					       .detail = text,
+					       .n = {0, kind, 1}});
+}
+
 static void a_cause_at_a_new_address_is_the_same_fault(void **state)
 {
 	struct world w = standalone_world();
@@ -619,12 +627,69 @@ static void a_cause_at_a_new_address_is_the_same_fault(void **state)
 	tick(&w, 20000);
 	link_refused(&w, OTHER);
 	node_get(w.m, id_at(&w, OTHER))->addr.port = 21009;
-	model_event(w.m, &(struct event_args){.kind = EVENT_CAUSE,
-					      .deployment_id = only_deployment(&w)->id,
-					      .detail = HOST ":21009 is down, or a firewall",
-					      .n = {0, ROOT_PROCESS_DOWN, 1}});
+	log_cause(&w, ROOT_PROCESS_DOWN, HOST ":21009 is down, or a firewall");
 	write_page(&w);
 	expect("crashed or stopped", "firewall");
+}
+
+static void a_later_diagnosis_replaces_the_blame_on_redoubt(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	link_state(&w, id_at(&w, OTHER), LINK_FAILED, "connection closed by the server");
+	log_cause(&w, ROOT_REDOUBT_CUT_OFF, "only redoubt cannot reach " HOST ":21003");
+	w.now += 8000;
+	log_cause(&w, ROOT_HOST_DOWN, HOST ":21003 is down or cut off");
+	write_page(&w);
+	expect("21003: disconnected, then host down or cut off", "only redoubt");
+	expect("21003: disconnected", "crashed");
+}
+
+static void the_blame_on_redoubt_stays_if_nothing_refutes_it(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	link_state(&w, id_at(&w, OTHER), LINK_SILENT, "no reply");
+	log_cause(&w, ROOT_REDOUBT_CUT_OFF, "only redoubt cannot reach " HOST ":21003");
+	w.now += 8000;
+	write_page(&w);
+	expect("only redoubt cannot reach 21003", "host down");
+}
+
+static void a_guess_between_two_silences_is_left_out(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	lose_and_regain(&w, LINK_SILENT, "no reply", OTHER);
+	tick(&w, 1000);
+	log_cause(&w, ROOT_PROCESS_HUNG, HOST ":21003 hangs, or the port is blocked");
+	write_page(&w);
+	expect("21003: hung or unreachable", "port is blocked");
+}
+
+static void a_total_is_not_shorter_than_its_part(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	info_master(&w, OLD, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 4000));
+	tick(&w, 1500);
+	model_node_event(w.m, EVENT_WRITES_REFUSED, node_at(&w, OLD), "out of memory");
+	w.now += 1500;
+	info_replica(&w, NEW, OLD, 5000);
+	link_state(&w, id_at(&w, OLD), LINK_SILENT, "no reply");
+	w.now += 11000;
+	link_up(&w, OLD);
+	info_master(&w, OLD, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 4000));
+	model_node_event(w.m, EVENT_WRITES_REFUSED_OVER, node_at(&w, OLD), "after 12 s");
+	write_page(&w);
+	expect("and 14 s in all", "**Outage:** 12 s");
 }
 
 static void a_broken_link_has_only_a_diagnosed_reason(void **state)
@@ -761,6 +826,10 @@ int main(void)
 	    cmocka_unit_test(a_diagnosis_has_no_count_and_no_exact_start),
 	    cmocka_unit_test(a_cause_is_reported_without_its_guesses),
 	    cmocka_unit_test(a_cause_at_a_new_address_is_the_same_fault),
+	    cmocka_unit_test(a_later_diagnosis_replaces_the_blame_on_redoubt),
+	    cmocka_unit_test(the_blame_on_redoubt_stays_if_nothing_refutes_it),
+	    cmocka_unit_test(a_guess_between_two_silences_is_left_out),
+	    cmocka_unit_test(a_total_is_not_shorter_than_its_part),
 	    cmocka_unit_test(a_broken_link_has_only_a_diagnosed_reason),
 	    cmocka_unit_test(a_warning_of_seconds_is_left_out),
 	    cmocka_unit_test(a_loss_is_not_dated_by_its_discovery),
