@@ -273,7 +273,7 @@ static void apply_start(struct log_replay *r, struct logged_node *self)
 		self->stopped = self->stopped ? self->stopped : o->exit;
 		o->exit = NULL;
 	} else if (self->last) {
-		/* It may have been cut off at first, and have crashed later. */
+		/* A server that was reported down may have been cut off before it crashed. */
 		struct incident_fact *fact = log_fact(
 		    r, fault_of(self), self, r->e, "%s: %s with no shutdown logged, as in a crash",
 		    self->name,

@@ -312,7 +312,7 @@ static void note_report(struct log_replay *r, struct logged_node *n, bool is_agr
 	const struct logged_node *self = &r->nodes[r->self->id];
 	bool is_new = !n->outage.odown && (is_agreed || !n->outage.sdown);
 
-	/* That Sentinel sends no clients to it, so this is no outage of a master. */
+	/* A Sentinel that takes this master for a replica sends it no clients: no outage. */
 	if (n->is_master && r->e->about == ROLE_REPLICA) {
 		log_fact(r, IF_SYMPTOM, n, r->e, "%s: reported down", n->name)->is_lost_server =
 		    true;
@@ -713,8 +713,8 @@ static void read_own(struct log_replay *r, struct logged_node *n)
 		set_state(r, n, IF_STATE, "", NULL);
 }
 
-/* What others say about the old address stays with it: their clients may still be sent there. A
- * cluster's reports are about the node's id. */
+/* Moves a server's state to its new address. Reports that it is down move only in a cluster, which
+ * names nodes by id. Sentinels name the old address, and may still send clients there. */
 void log_outages_move(struct log_replay *r, struct logged_node *old, struct logged_node *n)
 {
 	n->last = old->last;

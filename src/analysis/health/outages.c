@@ -17,7 +17,7 @@
 #define OUTAGE_MIN_MS 1000
 /* The first INFO after a reconnection reveals a restart within this time. */
 #define RESTART_SEEN_MS 3000
-/* It usually takes no longer than this. */
+/* The usual delay of that INFO. */
 #define INFO_DELAY_MS 40
 /* Polls find a cluster up again within this time of the promotion that restored it. */
 #define CLUSTER_UP_SEEN_MS 1500

@@ -325,8 +325,8 @@ static bool is_shared(const struct search *s, const struct known_as *known)
 	return false;
 }
 
-/* One log may have a server's host name, and another its address. The Sentinels' form counts, or
- * else the name, which outlasts a change of address. */
+/* Gives a server one form if some logs have its host name, and others its address. Prefers the form
+ * that the Sentinels use; without them, the name, because the address can change. */
 static void unify_forms(struct search *s, const struct known_as *known)
 {
 	if (!known->name || !known->numeric || known->is_ambiguous || is_shared(s, known))
