@@ -52,6 +52,18 @@ static void backdate(const struct incident_scope *s, const struct server_faults 
 	}
 }
 
+/* Returns the words that precede an outage which did not concern all servers. */
+static const char *scope_of(const struct incident_scope *s, const struct outage *o)
+{
+	bool is_removed =
+	    s->d->kind == KIND_CLUSTER && o->group_id != 0 && !model_group(s->m, o->group_id);
+
+	/* The other masters can refuse keys for some seconds more. */
+	if (o->kind == OUTAGE_CLUSTER_DOWN)
+		return "most reachable masters reported the ";
+	return is_removed ? "one shard: " : "";
+}
+
 static void add_outages(const struct incident_scope *s, const struct server_faults *faults,
 			const struct outages *all, struct incident_facts *out)
 {
@@ -77,12 +89,9 @@ static void add_outages(const struct incident_scope *s, const struct server_faul
 
 		if (!fact.is_open && fact.to_ms - fact.from_ms < INCIDENT_SHORTEST_MS)
 			continue;
-		bool is_removed =
-		    s->d->kind == KIND_CLUSTER && o.group_id != 0 && !model_group(s->m, o.group_id);
-
 		outage_describe(s->m, &o, text);
 		incident_fact_add(out, fact, "%s%s%s", fact.is_unproven ? "possible: " : "",
-				  is_removed ? "one shard: " : "", text);
+				  scope_of(s, &o), text);
 		if (!o.is_ongoing)
 			incident_fact_add(
 			    out, (struct incident_fact){.kind = IF_STATE, .from_ms = fact.to_ms},

@@ -764,18 +764,17 @@ static void add_restart_verdict(const struct model *m, const struct group *g,
 
 	if (has_restarted && r->verdict == VERDICT_NO_LOSS)
 		incident_fact_add(out, as(fact, IF_KEPT), "%s: the restart lost no write", name);
-	else if (r->is_restart && r->verdict == VERDICT_NOT_KNOWN && !r->backup[0])
+	else if (r->verdict == VERDICT_NOT_KNOWN && r->backup[0])
+		incident_fact_add(
+		    out, as(fact, IF_NOT_KNOWN),
+		    "no loss seen, but not known whether the master has all that %s had",
+		    r->backup);
+	else if (r->verdict == VERDICT_NOT_KNOWN && r->is_restart)
 		incident_fact_add(
 		    out, as(fact, IF_NOT_KNOWN), "%s: %s", name,
 		    has_restarted
 			? "not known whether the restart lost writes"
 			: "no loss seen, but not known whether it has all that its replicas had");
-	bool is_unknown = r->verdict == VERDICT_NOT_KNOWN;
-
-	if (r->backup[0])
-		incident_fact_add(out, as(fact, is_unknown ? IF_NOT_KNOWN : IF_KEPT),
-				  "%s%s has a backup, which lacks any writes that followed it",
-				  is_unknown ? "no loss seen; " : "", r->backup);
 }
 
 static bool is_down(const struct node *n)

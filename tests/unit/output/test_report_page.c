@@ -110,6 +110,22 @@ static void a_quick_restart_of_a_cluster_master_is_an_outage(void **state)
 	expect("**Cause:** 7002 restarted", "**Cause:** not known");
 }
 
+static void a_cluster_is_down_by_its_majority(void **state)
+{
+	struct world w = shown_cluster("master", " 5461-10922", true);
+	struct event_args e = {.kind = EVENT_CLUSTER_DOWN,
+			       .deployment_id = only_deployment(&w)->id};
+
+	(void)state;
+	tick(&w, 20000);
+	model_event(w.m, &e);
+	tick(&w, 5000);
+	e.kind = EVENT_CLUSTER_UP;
+	model_event(w.m, &e);
+	write_page(&w);
+	expect("most reachable masters reported the cluster down for 5.0 s", ":** cluster down");
+}
+
 static void a_restart_of_the_master_is_a_cause(void **state)
 {
 	struct world w = standalone_world();
@@ -146,7 +162,7 @@ static void a_fault_that_a_returning_master_shows_may_be_older(void **state)
 	expect(" or earlier | 21001 refuses writes", "or later");
 }
 
-static void a_backup_is_not_said_to_be_complete(void **state)
+static void a_backup_is_not_said_to_help(void **state)
 {
 	struct world w = standalone_world();
 
@@ -162,7 +178,7 @@ static void a_backup_is_not_said_to_be_complete(void **state)
 	r->at_ms = w.now;
 	text_format(r->backup, sizeof(r->backup), "%s:%d", HOST, OTHER);
 	write_page(&w);
-	expect("21003 has a backup, which lacks any writes that followed it", "are in its backup");
+	expect("not known whether the master has all that 21003 had", "backup");
 }
 
 static void a_stall_of_the_master_makes_clients_wait(void **state)
@@ -798,9 +814,10 @@ int main(void)
 	    cmocka_unit_test(an_outage_can_precede_the_first_poll),
 	    cmocka_unit_test(a_hang_begins_with_the_last_reply),
 	    cmocka_unit_test(a_quick_restart_of_a_cluster_master_is_an_outage),
+	    cmocka_unit_test(a_cluster_is_down_by_its_majority),
 	    cmocka_unit_test(a_restart_of_the_master_is_a_cause),
 	    cmocka_unit_test(a_fault_that_a_returning_master_shows_may_be_older),
-	    cmocka_unit_test(a_backup_is_not_said_to_be_complete),
+	    cmocka_unit_test(a_backup_is_not_said_to_help),
 	    cmocka_unit_test(a_stall_of_the_master_makes_clients_wait),
 	    cmocka_unit_test(a_silent_master_is_a_possible_outage),
 	    cmocka_unit_test(one_peers_timeout_does_not_prove_that_there_is_no_master),
