@@ -10,6 +10,7 @@
 #include "model/presence.h"
 
 #define POLL_MS       1000
+#define RECONNECT_MS  5000
 #define LAST_REPLY_MS 1500 /* before a closed connection */
 
 /* A server that returns from a gap may not know that its hidden peers have replaced it. */
@@ -119,7 +120,8 @@ static void add_possible_outage(const struct incident_scope *s, const struct ser
 	char length[UNITS_BYTES];
 
 	/* A connection that was only closed, as by CLIENT KILL, says nothing about the server. */
-	if (!f->is_silent && f->outcome != OUTCOME_RESTARTED && f->cause == ROOT_NONE)
+	if (!f->is_silent && f->outcome != OUTCOME_RESTARTED && f->cause == ROOT_NONE &&
+	    f->to_ms - f->from_ms < RECONNECT_MS)
 		return;
 	if (!f->is_master || f->began_in_gap || f->precedes_start ||
 	    !(f->is_over || node_is_unresponsive(model_node(s->m, f->node_id))) ||

@@ -24,7 +24,7 @@ struct server {
 	enum reach_own own;
 	bool is_lost, is_awaited; /* by some peer */
 	bool has_client_reply;    /* a Sentinel or a replica reaches its client port */
-	bool has_peers;
+	bool has_peers, has_unlinked_replica;
 	int64_t lost_ms;  /* when the first peer lost it */
 	int64_t reply_ms; /* the newest reply to any peer */
 };
@@ -61,6 +61,7 @@ static void read_edge(void *owner, const struct reach_edge *e)
 	}
 	server->is_awaited = true;
 	server->is_lost |= e->state == REACH_LOST;
+	server->has_unlinked_replica |= e->state == REACH_BROKEN && e->source == REACH_UPSTREAM;
 	if (e->state != REACH_BROKEN)
 		keep_earliest(&server->lost_ms, e->since_ms);
 }
@@ -273,6 +274,9 @@ static bool is_only_redoubts_loss(const struct silence *w, size_t i)
 {
 	const struct node *n = member_at(w->s->m, w->s->d, i);
 
+	/* Sentinels keep their connections to a master that nobody can connect to anymore. */
+	if (w->servers[i].has_unlinked_replica)
+		return false;
 	return !w->servers[i].is_lost && !n->said_down &&
 	       !node_is_up_but_out_of_reach(w->s->m, n) &&
 	       !cause_is_aftermath(w->s, ROOT_REDOUBT_CUT_OFF, n->link.lost_ms);

@@ -209,6 +209,30 @@ static void a_silent_master_is_a_possible_outage(void **state)
 	expect("**Outage:** possible: master 21001", "**Outage:** none seen");
 }
 
+static void close_master_for(int64_t ms)
+{
+	struct world w = sentinel_world();
+
+	tick(&w, 20000);
+	info_master(&w, OLD, 5000, "");
+	link_state(&w, id_at(&w, OLD), LINK_FAILED, "connection closed by the server");
+	w.now += ms;
+	info_replica(&w, NEW, OLD, 5000);
+	link_up(&w, OLD);
+	info_master(&w, OLD, 5000, "");
+	write_page(&w);
+}
+
+static void a_master_that_takes_no_new_connection_is_a_possible_outage(void **state)
+{
+	(void)state;
+	close_master_for(28000);
+	expect("**Outage:** possible: master 21001 did not answer redoubt for 28 s",
+	       "**Outage:** none");
+	close_master_for(2000);
+	expect("## Summary", "possible:");
+}
+
 static void one_peers_timeout_does_not_prove_that_there_is_no_master(void **state)
 {
 	struct world w = sentinel_world();
@@ -820,6 +844,7 @@ int main(void)
 	    cmocka_unit_test(a_backup_is_not_said_to_help),
 	    cmocka_unit_test(a_stall_of_the_master_makes_clients_wait),
 	    cmocka_unit_test(a_silent_master_is_a_possible_outage),
+	    cmocka_unit_test(a_master_that_takes_no_new_connection_is_a_possible_outage),
 	    cmocka_unit_test(one_peers_timeout_does_not_prove_that_there_is_no_master),
 	    cmocka_unit_test(a_later_outage_is_not_caused_by_a_finished_switchover),
 	    cmocka_unit_test(servers_that_are_down_are_named),

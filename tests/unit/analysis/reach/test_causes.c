@@ -127,6 +127,26 @@ static void peers_show_that_only_redoubt_is_cut_off(void **state)
 	world_end(&n.w);
 }
 
+static void unlinked_replicas_show_that_not_only_redoubt_is_cut_off(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	link_state(&n.w, server(&n, 0, false), LINK_FAILED, "connection closed by the server");
+	for (int second = 0; second < 12; second++) {
+		tick(&n.w, 1000);
+		for (int host = 0; host < HOSTS; host++)
+			poll_sentinel(&n, host);
+		for (int host = 1; host < HOSTS; host++)
+			info_replica_as(&n.w, server(&n, host, false), "standalone",
+					DATA_PORT + host, A, DATA_PORT, 10,
+					"master_link_status:down\r\n");
+		assert_null(strstr(line_of(&n.w).text, "only redoubt"));
+	}
+	assert_int_equal(line_of(&n.w).health, HEALTH_CRITICAL);
+	world_end(&n.w);
+}
+
 static void two_faults_are_two_causes(void **state)
 {
 	struct net n = net_new();
@@ -557,6 +577,7 @@ int main(void)
 	    cmocka_unit_test(suspension_does_not_prolong_a_cause),
 	    cmocka_unit_test(other_traffic_shows_a_blocked_port),
 	    cmocka_unit_test(peers_show_that_only_redoubt_is_cut_off),
+	    cmocka_unit_test(unlinked_replicas_show_that_not_only_redoubt_is_cut_off),
 	    cmocka_unit_test(two_faults_are_two_causes),
 	    cmocka_unit_test(silence_of_a_whole_host_is_no_hang_at_first),
 	    cmocka_unit_test(earlier_reconnection_is_no_healing),
