@@ -10,7 +10,6 @@
 #include "model/presence.h"
 
 #define POLL_MS       1000
-#define RECONNECT_MS  5000
 #define LAST_REPLY_MS 1500 /* before a closed connection */
 
 /* A server that returns from a gap may not know that its hidden peers have replaced it. */
@@ -111,6 +110,18 @@ static bool has_outage(const struct outages *all, uint32_t group_id, int64_t at_
 	return false;
 }
 
+/* +replica-stuck is logged only when the replica's master answers redoubt again. */
+static bool has_stuck_replica(const struct incident_scope *s, const struct server_fault *f)
+{
+	const struct event *e = f->event;
+
+	while ((e = event_log_from(model_events(s->m), e->seq + 1)) &&
+	       e->mono_ms <= f->to_ms + POLL_MS)
+		if (e->kind == EVENT_REPLICA_STUCK && e->group_id == f->event->group_id)
+			return true;
+	return false;
+}
+
 /* A master that only redoubt has lost may have served its clients. */
 static void add_possible_outage(const struct incident_scope *s, const struct server_fault *f,
 				const struct outages *seen, struct incident_facts *out)
@@ -121,7 +132,7 @@ static void add_possible_outage(const struct incident_scope *s, const struct ser
 
 	/* A connection that was only closed, as by CLIENT KILL, says nothing about the server. */
 	if (!f->is_silent && f->outcome != OUTCOME_RESTARTED && f->cause == ROOT_NONE &&
-	    f->to_ms - f->from_ms < RECONNECT_MS)
+	    !has_stuck_replica(s, f))
 		return;
 	if (!f->is_master || f->began_in_gap || f->precedes_start ||
 	    !(f->is_over || node_is_unresponsive(model_node(s->m, f->node_id))) ||

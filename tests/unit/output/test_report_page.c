@@ -209,27 +209,29 @@ static void a_silent_master_is_a_possible_outage(void **state)
 	expect("**Outage:** possible: master 21001", "**Outage:** none seen");
 }
 
-static void close_master_for(int64_t ms)
+static void close_master(bool is_replica_stuck)
 {
 	struct world w = sentinel_world();
 
 	tick(&w, 20000);
 	info_master(&w, OLD, 5000, "");
 	link_state(&w, id_at(&w, OLD), LINK_FAILED, "connection closed by the server");
-	w.now += ms;
+	w.now += 28000;
 	info_replica(&w, NEW, OLD, 5000);
 	link_up(&w, OLD);
 	info_master(&w, OLD, 5000, "");
+	if (is_replica_stuck)
+		model_node_event(w.m, EVENT_REPLICA_STUCK, node_at(&w, NEW), "no link for 28 s");
 	write_page(&w);
 }
 
 static void a_master_that_takes_no_new_connection_is_a_possible_outage(void **state)
 {
 	(void)state;
-	close_master_for(28000);
+	close_master(true);
 	expect("**Outage:** possible: master 21001 did not answer redoubt for 28 s",
 	       "**Outage:** none");
-	close_master_for(2000);
+	close_master(false);
 	expect("## Summary", "possible:");
 }
 
