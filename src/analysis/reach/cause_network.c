@@ -58,12 +58,24 @@ static void read_edges(struct network *w,
 			reach_edges_to(w->s->m, member_at(w->s->m, w->s->d, i), dispatch, w);
 }
 
+/* After REPLICAOF, INFO has no age for a link that has never been up. Returns 0 if unknown. A cluster
+ * repoints its replicas by itself, and has its bus as evidence. */
+static int64_t tries_since(const struct reach_edge *e)
+{
+	const struct node *replica = e->from;
+	bool is_repointed = !replica->member && replica->info.master_link_down_s < 0 &&
+			    replica->repointed_ms > replica->restarts.last_ms;
+
+	return is_repointed ? replica->repointed_ms : e->since_ms;
+}
+
 /* True if the master shows no trace of a replica that has long tried to connect. */
 static bool never_arrives(const struct reach_edge *e)
 {
 	const struct info_facts *master = &e->to->info;
+	int64_t since_ms = tries_since(e);
 	/* A master without a password answers each attempt with masterauth with a plain ERR. */
-	bool may_reject = e->to->link.open && master->errors_err >= (e->at_ms - e->since_ms) / 2000;
+	bool may_reject = e->to->link.open && master->errors_err >= (e->at_ms - since_ms) / 2000;
 	bool has_rejected = master->errors_noauth > 0 || master->errors_wrongpass > 0 ||
 			    master->errors_noperm > 0 || master->rejected_connections > 0;
 	bool has_arrived = e->from->info.sync_in_progress == 1 || e->from->sync.tries != 0 ||
@@ -71,8 +83,7 @@ static bool never_arrives(const struct reach_edge *e)
 
 	if (e->source != REACH_UPSTREAM || may_reject || has_rejected || has_arrived)
 		return false;
-	return e->since_ms != 0 && e->at_ms - e->since_ms > REPL_RELINK_MS &&
-	       node_says_master(e->to);
+	return since_ms != 0 && e->at_ms - since_ms > REPL_RELINK_MS && node_says_master(e->to);
 }
 
 /* When a server restarts or resumes, the reports about it and by it change one at a time. */

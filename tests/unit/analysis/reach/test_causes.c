@@ -147,6 +147,27 @@ static void unlinked_replicas_show_that_not_only_redoubt_is_cut_off(void **state
 	world_end(&n.w);
 }
 
+static void a_repointed_replica_that_never_arrives_shows_a_blocked_link(void **state)
+{
+	struct net n = standalone_net();
+
+	(void)state;
+	for (int second = 0; second < 30; second++) {
+		tick(&n.w, 1000);
+		info_master_as(&n.w, server(&n, 1, false), "standalone", DATA_PORT + 1, 10, "");
+		info_replica_as(&n.w, server(&n, 0, false), "standalone", DATA_PORT, B,
+				DATA_PORT + 1, 10,
+				"master_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n");
+		info_replica_as(&n.w, server(&n, 2, false), "standalone", DATA_PORT + 2, B,
+				DATA_PORT + 1, 10, INFO_LINKED "master_last_io_seconds_ago:0\r\n");
+		if (second < 5)
+			assert_int_equal(causes(&n)->count, 0);
+	}
+	assert_int_equal(causes(&n)->count, 1);
+	assert_true(causes(&n)->items[0].is_only_replication);
+	world_end(&n.w);
+}
+
 static void two_faults_are_two_causes(void **state)
 {
 	struct net n = net_new();
@@ -578,6 +599,7 @@ int main(void)
 	    cmocka_unit_test(other_traffic_shows_a_blocked_port),
 	    cmocka_unit_test(peers_show_that_only_redoubt_is_cut_off),
 	    cmocka_unit_test(unlinked_replicas_show_that_not_only_redoubt_is_cut_off),
+	    cmocka_unit_test(a_repointed_replica_that_never_arrives_shows_a_blocked_link),
 	    cmocka_unit_test(two_faults_are_two_causes),
 	    cmocka_unit_test(silence_of_a_whole_host_is_no_hang_at_first),
 	    cmocka_unit_test(earlier_reconnection_is_no_healing),
