@@ -53,8 +53,9 @@ static void add_outage(struct log_replay *r, enum fact_kind kind, struct logged_
 			from == n->outage.exit || (kind == IF_NO_MASTER && from == n->outage.lost);
 	struct incident_fact *f;
 
-	if (ms >= 100)
-		text_format(span, sizeof(span), " for at least %s", units_duration(ms, length));
+	if (ms >= 100) /* a lower limit is rounded down */
+		text_format(span, sizeof(span), " for at least %s",
+			    units_duration(ms - ms % (ms < 10000 ? 100 : 1000), length));
 	f = log_fact(r, kind, n, from, "%s%s%s%s", what, span,
 		     !span[0]                                            ? ""
 		     : is_late                                           ? " plus down-after"

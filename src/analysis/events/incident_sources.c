@@ -73,8 +73,17 @@ static bool is_automatic(const struct failover_record *f)
 	return f->step_ms[STEP_ODOWN] != 0 && start_ms - f->step_ms[STEP_ODOWN] <= ELECTION_MS;
 }
 
-static void add_promotion(const struct incident_scope *s, const struct failover_record *f,
-			  struct incident_fact fact, struct incident_facts *out)
+/* What the first replies after a fault show can have happened at any time during it. */
+static bool has_just_returned(const struct model *m, const struct server_faults *faults,
+			      uint32_t node_id, int64_t at_ms)
+{
+	return server_fault_between(faults, server_fault_id(m, node_id), at_ms - STALL_SEEN_MS,
+				    at_ms);
+}
+
+static void add_promotion(const struct incident_scope *s, const struct server_faults *faults,
+			  const struct failover_record *f, struct incident_fact fact,
+			  struct incident_facts *out)
 {
 	const struct log_evidence *lines = s->logs ? server_logs_evidence(s->logs, f) : NULL;
 	bool by_sentinels =
@@ -105,12 +114,13 @@ static void add_promotion(const struct incident_scope *s, const struct failover_
 		       f->leader_id == 0 &&
 		       (!lines || lines->steps[STEP_ROLE_MASTER] == lines->steps[STEP_SWITCHED]);
 
-	if (is_late || f->origin == FAILOVER_INFERRED_BEFORE)
+	if (!s->logs)
+		fact.from_ms = promotion_ms(s->m, f);
+	if (is_late || f->origin == FAILOVER_INFERRED_BEFORE ||
+	    has_just_returned(s->m, faults, f->new_master_id, fact.from_ms))
 		text_append(how, sizeof(how), ", by this time");
 	else if (f->origin == FAILOVER_INFERRED_AFTER)
 		text_append(how, sizeof(how), ", at this time or later");
-	if (!s->logs)
-		fact.from_ms = promotion_ms(s->m, f);
 	incident_fact_add(out, as(fact, IF_PROMOTION), "%s was promoted%s",
 			  name_of(s, f->new_master), how);
 }
@@ -289,8 +299,11 @@ static void add_failover(const struct incident_scope *s, const struct server_fau
 	    .from_ms = replaced_ms != 0 ? replaced_ms : failover_end_ms(f),
 	    .evidence = lines ? server_logs_place(s->logs, last_step(lines), place) : NULL};
 
+	/* A cluster's record opens on suspicion, before any election. */
+	if (!lines && f->kind == KIND_CLUSTER && f->abort_cause == ABORT_CAME_BACK)
+		return;
 	if (replaced_ms != 0)
-		add_promotion(s, f, fact, out);
+		add_promotion(s, faults, f, fact, out);
 	else if (!lines && f->kind == KIND_CLUSTER && f->abort_cause == ABORT_NO_PROMOTION)
 		add_unreplaced(s, f, fact, out);
 	else if (f->step_ms[STEP_ABORTED] != 0 && !failover_end_is_unknown(f))
@@ -634,6 +647,9 @@ static enum fact_kind kind_of(const struct model *m, const struct server_faults 
 	if (server_faults_cover(m, faults, e) || is_reconnection(m, faults, e) ||
 	    (e->kind == EVENT_LINK_LOST && access_explains(m, e)))
 		return 0;
+	/* Its late answers are those of a silence that the report has already. */
+	if (e->kind == EVENT_SLOW && has_just_returned(m, faults, e->node_id, e->mono_ms))
+		return 0;
 	if (e->kind == EVENT_RESTARTED && outage_event_is_of_master(m, e) &&
 	    !ends_fault(m, faults, e))
 		return IF_MASTER_FAULT;
@@ -737,6 +753,8 @@ static void add_event(const struct incident_scope *s, const struct server_faults
 		fact.extent = e->n[KEYS_BEFORE] - e->n[KEYS_AFTER];
 	const struct event *end = e->kind == EVENT_DATA_LOST ? end_of_loss(s, e) : NULL;
 
+	if (end && text_equal(end->detail, LOSS_END_WRITES_KEPT))
+		return;
 	if (e->kind == EVENT_REPLICA_STUCK && e->what == WHAT_ELSE && e->servers <= 1)
 		describe_broken_link(e, fact.kind, text);
 	else

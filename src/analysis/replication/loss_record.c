@@ -114,7 +114,7 @@ void loss_alert_update(struct model *m, struct group *g, const struct node *mast
 	loss_mark_captured(m, g);
 	if (r->verdict == VERDICT_LOST && loss_captured(m, g) && !loss_return_to_earlier(l)) {
 		if (r->is_announced)
-			loss_alert_end(m, g, "the old master's writes have their own alert");
+			loss_alert_end(m, g, LOSS_END_WRITES_KEPT);
 		r->is_announced = false;
 	} else if (r->verdict == VERDICT_LOST && !r->is_announced && !awaits_write_store(m, g)) {
 		r->is_announced = true;

@@ -8,6 +8,8 @@
 #define LOSS_RECENT_MS 10000
 /* Time for all members to reply to their first poll. */
 #define LOSS_FIRST_REPLIES_MS 5000
+/* The detail of the -data-lost that follows if redoubt turns out to have those writes. */
+#define LOSS_END_WRITES_KEPT "the old master's writes have their own alert"
 
 /* True if the data set was written to shortly before it was last polled. */
 bool loss_was_busy(const struct data_set *set);

@@ -78,7 +78,7 @@ static void an_outage_needs_no_failover(void **state)
 	expect("**Data:** not known", "none");
 	line("500:M", 0, "Cluster state changed: fail");
 	line("600:M", 86400, "Cluster state changed: fail");
-	line("600:M", 86415, "Cluster state changed: ok");
+	line("600:M", 86415.75, "Cluster state changed: ok");
 	expect("for at least 15 s", "at least 1 d");
 	line("500:M", 0, "Error writing to the AOF file: No space left on device");
 	line("500:M", 70, "AOF write error looks solved, Redis can write again.");

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "analysis/reach/cause_text.h"
+#include "analysis/replication/loss_record.h"
 #include "model/failover/failovers_store.h"
 #include "model/store.h"
 #include "output/report.h"
@@ -556,6 +557,48 @@ static void the_pause_of_a_backup_blocks_a_second_master(void **state)
 	expect("any clients of 21003 could not write for 17 s", "**Outage:** none seen");
 }
 
+static void a_returning_cluster_master_aborts_no_failover(void **state)
+{
+	struct world w = shown_cluster("master", " 5461-10922", true);
+	const struct group *g = only_deployment(&w)->groups[0];
+
+	(void)state;
+	failover_finish(w.m, failover_open(w.m, g, g->master_id, CAUSE_CRASH), STEP_ABORTED,
+			ABORT_CAME_BACK);
+	write_page(&w);
+	expect("## Summary", "aborted");
+}
+
+static void a_promotion_during_a_silence_has_no_exact_time(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	link_state(&w, id_at(&w, NEW), LINK_SILENT, "no reply");
+	link_refused(&w, OLD);
+	w.now += 12000;
+	info_orphan(&w, OTHER, 4900);
+	link_up(&w, NEW);
+	info_master(&w, NEW, 5000, "");
+	tick(&w, 1000);
+	write_page(&w);
+	expect(", by this time", "was promoted |");
+}
+
+static void kept_writes_are_not_also_lost(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	link_refused(&w, OTHER);
+	model_node_event(w.m, EVENT_DATA_LOST, node_at(&w, OLD), "1 kB of writes lost");
+	model_node_event(w.m, EVENT_DATA_BACK, node_at(&w, OLD), LOSS_END_WRITES_KEPT);
+	write_page(&w);
+	expect("21003: crashed or stopped", "1 kB");
+}
+
 static void a_removed_shard_can_lose_all_keys(void **state)
 {
 	struct world w = shown_cluster("master", " 5461-10922", true);
@@ -600,6 +643,17 @@ static void a_silence_before_a_restart_gets_no_guess(void **state)
 	lose_and_regain(&w, LINK_SILENT, "no reply", 77);
 	write_page(&w);
 	expect("21003: out of contact with redoubt, and later restarted", "hung");
+}
+
+static void the_end_of_a_hang_is_no_slowness(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	lose_and_regain(&w, LINK_SILENT, "no reply", OTHER);
+	model_node_event(w.m, EVENT_SLOW, node_at(&w, OTHER), "it answers late again and again");
+	write_page(&w);
+	expect("21003: hung or unreachable", "is slow");
 }
 
 static void nobody_is_blamed_for_a_closed_connection(void **state)
@@ -863,6 +917,10 @@ int main(void)
 	    cmocka_unit_test(the_sentinels_date_an_outage_before_the_first_poll),
 	    cmocka_unit_test(an_inferred_promotion_has_no_exact_time),
 	    cmocka_unit_test(the_pause_of_a_backup_blocks_a_second_master),
+	    cmocka_unit_test(a_returning_cluster_master_aborts_no_failover),
+	    cmocka_unit_test(a_promotion_during_a_silence_has_no_exact_time),
+	    cmocka_unit_test(the_end_of_a_hang_is_no_slowness),
+	    cmocka_unit_test(kept_writes_are_not_also_lost),
 	    cmocka_unit_test(a_removed_shard_can_lose_all_keys),
 	    cmocka_unit_test(a_silence_before_a_restart_gets_no_guess),
 	    cmocka_unit_test(nobody_is_blamed_for_a_closed_connection),
