@@ -216,7 +216,9 @@ bool server_faults_cover(const struct model *m, const struct server_faults *all,
 
 	if (e->kind != EVENT_CAUSE)
 		return is_fault(m, e);
-	for (const struct server_fault *f = all->items; f < all->items + all->count; f++) {
+	for (size_t i = 0; i < all->count; i++) {
+		const struct server_fault *f = &all->items[i];
+
 		if (e->mono_ms < f->from_ms - DIAGNOSIS_MS || e->mono_ms > f->to_ms + DIAGNOSIS_MS)
 			continue;
 		lost++;
