@@ -204,8 +204,9 @@ time_action() {
 time_actions() {
 	local port master
 	port=$(port_of_master 0) master=${WAITS_HOSTS[side]}:$port
-	elapsed plain-bgsave plain_bgsave "$port"
+	# In the other order, redoubt's last poll can still show the plain save, and it refuses a second one.
 	time_action bgsave "$master" bgsave
+	elapsed plain-bgsave plain_bgsave "$port"
 	elapsed plain-rewrite waits_cli "$port" config rewrite
 	time_action rewrite "$master" rewrite
 	elapsed plain-set plain_each "$port $(port_of_replica 0)" config set maxmemory 1gb
