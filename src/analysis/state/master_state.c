@@ -78,7 +78,8 @@ const struct failover_record *promotion_in_effect(const struct model *m, uint32_
 
 		if (at_ms == 0 || (latest && at_ms <= latest_ms))
 			continue;
-		if (is_still_master(m, model_node(m, f->new_master_id))) {
+		if (is_still_master(m, model_node(m, f->new_master_id)) &&
+		    !failover_lost_race(m, f)) {
 			latest = f;
 			latest_ms = at_ms;
 		}

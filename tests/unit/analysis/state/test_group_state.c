@@ -40,6 +40,31 @@ static struct world after_failover(void)
 	return w;
 }
 
+static void promotion_is_that_of_the_elected_sentinel(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 5000);
+	link_lost(&w, 21001);
+	tick(&w, 5000);
+	message(&w, 26001, "+odown", ABOUT_MASTER " #quorum 2/2");
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	w.now += 40;
+	message(&w, 26002, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+elected-leader", ABOUT_MASTER);
+	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
+	info_master(&w, 21002, 5000, "");
+	message(&w, 26001, "+promoted-slave", ABOUT_REPLICA);
+	w.now += 1000;
+	message(&w, 26003, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	const struct failover_record *f = group_master_state(w.m, group_of(&w, 21002)).promotion;
+
+	assert_non_null(f);
+	assert_int_equal(f->leader_id, id_at(&w, 26001));
+	world_end(&w);
+}
+
 static void old_master_returns(struct world *w)
 {
 	link_up(w, 21001);
@@ -361,6 +386,7 @@ int main(void)
 	    cmocka_unit_test(critical_fault_of_another_group_does_not_prolong_a_failover),
 	    cmocka_unit_test(failover_is_due_and_then_overdue),
 	    cmocka_unit_test(second_master_puts_writes_at_risk_unless_it_is_demoted),
+	    cmocka_unit_test(promotion_is_that_of_the_elected_sentinel),
 	    cmocka_unit_test(rejoining_master_counts_for_min_replicas),
 	    cmocka_unit_test(missing_quorum_is_not_blamed_on_a_replica),
 	    cmocka_unit_test(writes_fail_once_every_port_refuses),
