@@ -97,6 +97,7 @@ libactions_a_SOURCES += \
 	src/actions/failover/mode_table.c src/actions/failover/mode_table.h \
 	src/actions/failover/failover_plain.c \
 	src/actions/failover/failover_rescue.c \
+	src/actions/failover/failover_retry.c \
 	src/actions/failover/failover_sentinel.c \
 	src/actions/failover/failover_result.c \
 	src/actions/failover/failover_summary.c \

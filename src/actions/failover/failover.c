@@ -103,7 +103,18 @@ static bool ask(const struct action *a, const struct model *m, size_t questions,
 
 static void follow(struct action *a, const struct model *m, int64_t now_ms)
 {
-	a->failover.mode->follow(a, m, now_ms);
+	if (a->failover.inprog_ms != 0)
+		failover_retry_follow(a, m, now_ms);
+	else
+		a->failover.mode->follow(a, m, now_ms);
+}
+
+static void replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply,
+		    int64_t now_ms)
+{
+	(void)index;
+	if (!failover_retry_begin(a, m, reply, now_ms))
+		action_single_reply(a, reply, now_ms);
 }
 
 static bool heard(struct action *a, const struct action_reply *reply, int64_t now_ms)
@@ -180,5 +191,6 @@ const struct action_kind action_failover = {
     .brief = failover_brief,
     .summarize = failover_summarize,
     .next_candidate = failover_next_candidate,
+    .replied = replied,
     .follow = follow,
 };

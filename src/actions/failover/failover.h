@@ -172,6 +172,12 @@ void failover_follow_sentinel(struct action *a, const struct model *m, const str
 void failover_follow_cluster(struct action *a, const struct model *m, const struct deployment *d,
 			     const struct group *g, int64_t now_ms);
 
+/* --- failover_retry.c --- */
+/* True if the reply only reports an election that cannot be won. The action then waits for its end. */
+bool failover_retry_begin(struct action *a, const struct model *m, const struct action_reply *reply, int64_t now_ms);
+/* Has the command sent again once that election is over, or ends the action. */
+void failover_retry_follow(struct action *a, const struct model *m, int64_t now_ms);
+
 /* --- failover_coordinated.c: what the master makes of it, which the Sentinels don't hear --- */
 #define COORDINATED_PERMISSIONS "+failover and +client|pause"
 /* A line of the sheet, where clients wait, or it does not go on. */

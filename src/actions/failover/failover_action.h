@@ -38,6 +38,8 @@ struct failover_action {
 
 	/* After the confirmation. */
 	bool unconsented;    /* the cluster has failed over by itself, without the old master */
+	int64_t inprog_ms;   /* when an electing Sentinel refused the command; 0: it has not */
+	int64_t give_up_ms;  /* when redoubt stops repeating that command */
 	int64_t promoted_ms; /* when the new master reported its role */
 	int64_t agreed_ms;   /* when all responding servers named it */
 };

@@ -28,15 +28,18 @@ bool failover_sentinel_reaches(const struct model *m, const struct group *g, con
  * its Sentinel while that can promote. */
 static int fitness(const struct action *a, const struct model *m, const struct group *g, const struct sentinel_view *v)
 {
-	enum { UNFIT = 1, REACHES_NONE, REACHES_SOME, REACHES_BEST, IS_SHOWN };
+	enum { UNFIT = 1, REACHES_NONE, ELECTS, REACHES_SOME, REACHES_BEST, IS_SHOWN };
 	const struct node *n = model_node(m, v->sentinel_id);
 	const struct node *best = ranking_candidate(m, g, ranking_purpose_of(m, g));
-	if (is_refused(n) || v->facts.flags & SFLAG_FAILOVER_IN_PROGRESS)
+	bool is_busy = v->facts.flags & SFLAG_FAILOVER_IN_PROGRESS;
+	if (is_refused(n) || (is_busy && !sentinel_elects_in_vain(m, g, v)))
 		return UNFIT;
 	if (!failover_sentinel_reaches(m, g, n, a->on.node_id))
 		return REACHES_NONE;
 	if (n->id == a->target_ids[0])
 		return IS_SHOWN;
+	if (is_busy)
+		return ELECTS;
 	return sentinel_reaches(m, n, best) ? REACHES_BEST : REACHES_SOME;
 }
 

@@ -60,6 +60,7 @@ static const struct state_field fields_failover_record[] = {
 	TEXT(failover_record, manager),
 	RECORD(failover_record, starter, failover_starter),
 	WIDE(failover_record, epoch),
+	WIDE(failover_record, asked_digest),
 	NODE(failover_record, leader_id),
 	NODE(failover_record, old_master_id),
 	NODE(failover_record, new_master_id),

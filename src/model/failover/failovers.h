@@ -160,6 +160,7 @@ struct failover_record {
 	char manager[MANAGER_NAME_BYTES]; /* the deployment's failover manager; "": none was known */
 	struct failover_starter starter; /* not of CAUSE_REDOUBT */
 	int64_t epoch;            /* of the election; FACT_UNKNOWN */
+	int64_t asked_digest;     /* listed_digest of the only Sentinel that can lead it; 0: any */
 	uint32_t leader_id;       /* Sentinel node; 0 unknown */
 	uint32_t old_master_id;
 	uint32_t new_master_id;   /* whom it promotes: from STEP_SELECTED on */

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "model/cluster/reset.h"
 #include "model/failover/failovers_store.h"
+#include "model/failover/group_failover.h"
 #include "model/phase.h"
 #include "model/cluster/bus_reports.h"
 #include "model/server_timing.h"
@@ -441,6 +442,9 @@ void failovers_action(struct model *m, const struct action_facts *a, const struc
 		if (f == NULL)
 			f = failover_open(m, g, g->master_id, CAUSE_REDOUBT);
 		f->cause = CAUSE_REDOUBT;
+		/* The other Sentinels go on with their elections, which are not this failover. */
+		if (n->is_sentinel && group_cannot_elect(m, g))
+			f->asked_digest = listed_digest(&n->addr);
 		text_format(f->operator_name, sizeof(f->operator_name), "%s", a->operator_name);
 		failover_note(m, f, STEP_TRY, m->now_ms);
 		return;

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "model/failover/failovers_store.h"
+#include "model/failover/group_failover.h"
 #include "model/contact.h"
 #include "model/server_timing.h"
 #include "model/sentinel/sides.h"
@@ -56,12 +57,14 @@ static struct failover_record *open_of(const struct model *m, const struct group
 }
 
 /* One that our own command opened, before any Sentinel spoke. */
-static struct failover_record *asked_for(const struct model *m, const struct group *g)
+static struct failover_record *asked_for(const struct model *m, const struct group *g,
+					 const struct node *sentinel)
 {
 	struct failover_record *f;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++)
 		if (!f->over && f->leader_id == 0 && f->cause == CAUSE_REDOUBT &&
-		    failover_is_of(f, g))
+		    failover_is_of(f, g) &&
+		    (f->asked_digest == 0 || f->asked_digest == listed_digest(&sentinel->addr)))
 			return f;
 	return NULL;
 }
@@ -106,7 +109,7 @@ static enum failover_cause cause_of(const struct model *m, const struct failover
 static struct failover_record *begin(struct model *m, struct group *g, const struct node *sentinel,
 				     uint32_t old_master_id)
 {
-	struct failover_record *f = asked_for(m, g);
+	struct failover_record *f = asked_for(m, g, sentinel);
 	if (f == NULL) {
 		f = failover_open(m, g, old_master_id, CAUSE_UNKNOWN);
 		if (f->cause == CAUSE_UNKNOWN)
@@ -517,7 +520,7 @@ static void phase_from_state(struct model *m, struct group *g, const struct node
 	const struct failover *last = &g->failover;
 	if (f == NULL && last->ended_ms != 0 && m->now_ms - last->ended_ms < JUST_ENDED_MS)
 		return; /* just ended by its event; this reply was under way */
-	if (f == NULL || (f->leader_id == 0 && f->cause == CAUSE_REDOUBT))
+	if (f == NULL || (f == asked_for(m, g, sentinel) && open_of(m, g, sentinel) == NULL))
 		f = begin(m, g, sentinel, old != NULL ? old->id : g->master_id);
 	if (!failover_same_node(m, f->leader_id, sentinel->id))
 		f = open_of(m, g, sentinel);
@@ -616,7 +619,8 @@ void failover_sentinel_bypassed(struct model *m, const struct group *g, const st
 /* For a failover of redoubt's that no Sentinel has reported to lead. */
 static void expire_without_leader(struct model *m, struct failover_record *f)
 {
-	bool is_overdue = m->now_ms - failover_end_ms(f) > ASKED_MS;
+	int64_t allowed_ms = f->asked_digest != 0 ? ASKED_MS + ELECTION_WAIT_MS : ASKED_MS;
+	bool is_overdue = m->now_ms - failover_end_ms(f) > allowed_ms;
 	if (f->step_ms[STEP_SWITCHED_ALL] != 0 && f->step_ms[STEP_ROLE_MASTER] != 0) {
 		failover_note(m, f, STEP_ENDED, failover_end_ms(f));
 		end_unseen(m, f, ABORT_NONE);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/units.h"
+#include "model/majority.h"
 #include "model/replication/second_master.h"
 
 #define FAILOVER_MAX_MS 600000
@@ -54,11 +55,63 @@ bool group_leader_waits_in_vain(const struct model *m, const struct group *g, in
 	return false;
 }
 
+/* Counts the Sentinels that neither redoubt nor their peers reach. */
+static size_t count_lost_sentinels(const struct model *m, const struct group *g)
+{
+	size_t lost = 0;
+
+	for (size_t i = 0; i < g->peer_count; i++) {
+		const struct node *n = model_node(m, g->peers[i].node_id);
+
+		lost += n && !node_is_connected(n) && (g->peers[i].facts.flags & SFLAG_S_DOWN);
+	}
+	return lost;
+}
+
+/* Each Sentinel counts the majority among those that it knows (sentinel.c:sentinelGetLeader). */
+bool group_cannot_elect(const struct model *m, const struct group *g)
+{
+	size_t lost = count_lost_sentinels(m, g);
+	size_t all = lost > 0 ? group_sentinels_known(m, g) : 0;
+
+	if (lost == 0 || lost >= all)
+		return false;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_instance *facts = &g->views[i].facts;
+
+		if (!group_view_answers(m, &g->views[i]))
+			continue;
+		if (facts->num_other_sentinels < 0)
+			return false;
+		size_t known = (size_t)facts->num_other_sentinels + 1;
+		size_t up = (known > all ? known : all) - lost;
+
+		if (up >= sentinel_votes_needed(known, facts->quorum))
+			return false;
+	}
+	return true;
+}
+
+bool sentinel_elects_in_vain(const struct model *m, const struct group *g,
+			     const struct sentinel_view *v)
+{
+	bool elects = strcmp(v->facts.failover_state, "wait_start") == 0 &&
+		      !(v->facts.flags & SFLAG_FORCE_FAILOVER);
+
+	return elects && group_cannot_elect(m, g);
+}
+
+/* The events do not tell a forced failover from an election, but it leaves this phase at once. */
+static bool is_phase_futile(const struct model *m, const struct group *g)
+{
+	return g->failover.phase == PHASE_TRY && group_cannot_elect(m, g);
+}
+
 bool group_failover_running(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	const struct failover *f = &g->failover;
 	bool is_futile = group_leader_waits_in_vain(m, g, now_ms);
-	if (failover_phase_is_running(f, now_ms) && !is_futile)
+	if (failover_phase_is_running(f, now_ms) && !is_futile && !is_phase_futile(m, g))
 		return true;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
@@ -67,7 +120,8 @@ bool group_failover_running(const struct model *m, const struct group *g, int64_
 		bool outdated =
 		    f->leader_id == v->sentinel_id && (is_futile || v->at_ms < f->ended_ms);
 		if (!outdated && !v->is_foreign && reports_flag(m, v, SFLAG_FAILOVER_IN_PROGRESS) &&
-		    v->at_ms >= model_node(m, v->sentinel_id)->returned_ms)
+		    v->at_ms >= model_node(m, v->sentinel_id)->returned_ms &&
+		    !sentinel_elects_in_vain(m, g, v))
 			return true;
 	}
 	const struct node *master = model_node(m, g->master_id);

@@ -4,6 +4,14 @@
 
 #include "model/model.h"
 
+/* A Sentinel gives up an election after at most 11 s. SENTINEL FAILOVER waits this long for it. */
+#define ELECTION_WAIT_MS 15000
+
+/* True if too few Sentinels are up to elect a leader. SENTINEL FAILOVER needs no election. */
+bool group_cannot_elect(const struct model *m, const struct group *g);
+/* True if that Sentinel holds an election that it cannot win. Meanwhile it answers INPROG. */
+bool sentinel_elects_in_vain(const struct model *m, const struct group *g,
+			     const struct sentinel_view *v);
 /* True while a responding server runs a failover that it can still complete. */
 bool group_failover_running(const struct model *m, const struct group *g, int64_t now_ms);
 /*

@@ -322,6 +322,126 @@ static void sentinel_blocked(void **state)
 	world_end(&w);
 }
 
+/* Reports the master as down, and that state of a failover; "": none runs. */
+static void reports_state(struct world *w, int sentinel, const char *state, uint32_t flags)
+{
+	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER | SFLAG_S_DOWN | SFLAG_O_DOWN | flags);
+	item.config_epoch = 0;
+	item.num_other_sentinels = 3;
+	item.flags |= state[0] ? SFLAG_FAILOVER_IN_PROGRESS : 0;
+	snprintf(item.failover_state, sizeof(item.failover_state), "%s", state);
+	w->now += 10;
+	listed(w, ASK_SENTINEL_MASTERS, id_at(w, sentinel), NULL, &item, 1);
+}
+
+/* The master is dead, and so are two of four Sentinels: the others reach their quorum, but no majority. */
+static struct world minority_world(void)
+{
+	struct world w = known_world();
+	link_lost(&w, 21001);
+	link_lost(&w, 26003);
+	for (int port = 26001; port <= 26002; port++) {
+		struct sentinel_instance peers[] = { instance("a", 26001 + 26002 - port, SFLAG_SENTINEL),
+						     instance("b", 26003, SFLAG_SENTINEL | SFLAG_S_DOWN),
+						     instance("c", 26004, SFLAG_SENTINEL | SFLAG_S_DOWN) };
+		reports_state(&w, port, "", 0);
+		listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, port), "mymaster", peers, 3);
+	}
+	return w;
+}
+
+static void elects(struct world *w, int sentinel)
+{
+	message(w, sentinel, "+try-failover", ABOUT_MASTER);
+	reports_state(w, sentinel, "wait_start", 0);
+}
+
+static void gives_up(struct world *w, int sentinel)
+{
+	message(w, sentinel, "-failover-abort-not-elected", ABOUT_MASTER);
+	reports_state(w, sentinel, "", 0);
+}
+
+static void hopeless_election_blocks_nothing(void **state)
+{
+	struct world w = minority_world();
+	(void)state;
+	elects(&w, 26001);
+	struct action *a = open_on(&w, &action_failover, 21001);
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	assert_int_equal(a->target_ids[0], id_at(&w, 26002));
+	gives_up(&w, 26001);
+	elects(&w, 26002);
+	assert_true(action_recheck(a, w.m, w.now));
+	/* Another operator's failover needs no votes. */
+	reports_state(&w, 26001, "wait_start", SFLAG_FORCE_FAILOVER);
+	not_sent(a, &w, "a failover is already running");
+	reports_state(&w, 26001, "wait_promotion", 0);
+	blocked(&w, &action_failover, 21001, "a failover is already running");
+	world_end(&w);
+}
+
+static struct action *refused_by_election(struct world *w)
+{
+	struct action_command command;
+	elects(w, 26001);
+	elects(w, 26002);
+	struct action *a = open_on(w, &action_failover, 21001);
+	assert_int_equal(a->target_ids[0], id_at(w, 26001));
+	action_sent(a, w->now);
+	report(w, a);
+	assert_true(action_next_target(a, w->m, w->now, &command));
+	action_refused(a, w->m, 0, "INPROG Failover already in progress", w->now);
+	action_follow(a, w->m, w->now);
+	assert_int_equal(a->stage, ACTION_SENT);
+	assert_false(action_next_target(a, w->m, w->now, &command));
+	return a;
+}
+
+static void command_is_repeated_after_the_election(void **state)
+{
+	struct world w = minority_world();
+	struct action *a = refused_by_election(&w);
+	struct action_command command;
+	(void)state;
+	gives_up(&w, 26002);
+	elects(&w, 26002);
+	gives_up(&w, 26001);
+	action_follow(a, w.m, w.now);
+	assert_true(action_next_target(a, w.m, w.now, &command));
+	assert_int_equal(command.node_id, id_at(&w, 26001));
+	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
+	assert_int_equal(a->stage, ACTION_ACCEPTED);
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	const struct failover_record *f = failover_record_of(a, w.m, model_group(w.m, a->on.group_id));
+	assert_int_equal(f->leader_id, id_at(&w, 26001));
+	assert_int_equal(f->cause, CAUSE_REDOUBT);
+	action_free(a);
+	world_end(&w);
+}
+
+static void command_is_not_repeated_for_ever_or_after_a_failover(void **state)
+{
+	struct world w = minority_world();
+	struct action *a = refused_by_election(&w);
+	struct action_command command;
+	(void)state;
+	action_follow(a, w.m, w.now + 16000);
+	assert_int_equal(a->stage, ACTION_REFUSED);
+	action_free(a);
+	world_end(&w);
+
+	w = minority_world();
+	a = refused_by_election(&w);
+	reports_state(&w, 26002, "wait_promotion", SFLAG_FORCE_FAILOVER);
+	gives_up(&w, 26001);
+	action_follow(a, w.m, w.now);
+	assert_int_equal(a->stage, ACTION_FAILED);
+	assert_false(action_next_target(a, w.m, w.now, &command));
+	action_free(a);
+	world_end(&w);
+}
+
 static void sentinel_recheck(void **state)
 {
 	struct world w = sentinel_world();
@@ -514,6 +634,9 @@ int main(void)
 		cmocka_unit_test(sentinel_aborted),
 		cmocka_unit_test(sentinel_old_abort),
 		cmocka_unit_test(sentinel_blocked),
+		cmocka_unit_test(hopeless_election_blocks_nothing),
+		cmocka_unit_test(command_is_repeated_after_the_election),
+		cmocka_unit_test(command_is_not_repeated_for_ever_or_after_a_failover),
 		cmocka_unit_test(sentinel_recheck),
 		cmocka_unit_test(result_names_what_is_left),
 		cmocka_unit_test(waits_for_master_that_only_sentinels_reach),
