@@ -27,7 +27,9 @@
 #include "model/cluster/cluster_state.h"
 #include "model/cluster/masterless.h"
 #include "analysis/reach/cause.h"
+#include "model/address.h"
 #include "model/alias.h"
+#include "model/known_server.h"
 #include "analysis/reach/access.h"
 #include "model/endpoint/virtual_ip.h"
 #include "model/plan/relation.h"
@@ -202,6 +204,7 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 			prior_events_log(m, m->deployments[i]);
 	if (now_ms - m->swept_ms >= SWEEP_EVERY_MS) {
 		m->swept_ms = now_ms;
+		known_servers_remember(m);
 		expire_all(m);
 		acks_expire(m);
 		if (m->failovers_live > 0)
@@ -286,6 +289,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 			apply_resolved(m, obs, n);
 		else if (obs->answer == ANSWER_OK && strcmp(obs->arg, VIRTUAL_IP_ARG) == 0)
 			virtual_ip_apply(m, n);
+		else if (obs->answer == ANSWER_OK && strcmp(obs->arg, RESOLVED_ANNOUNCED) == 0)
+			apply_announced_addrs(m, obs, n);
 		else if (obs->answer == ANSWER_OK)
 			route_apply_own_address(m, obs, n);
 	} else if (obs->question == ASK_CERTIFICATE) {

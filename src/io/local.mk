@@ -33,6 +33,7 @@ libio_a_SOURCES += \
 	src/io/poll/schedule.c src/io/poll/schedule.h \
 	src/io/poll/watch.c src/io/poll/watch.h \
 	src/io/poll/watch_address.c \
+	src/io/poll/watch_announced.c \
 	src/io/poll/watch_applications.c \
 	src/io/poll/watch_brief.c \
 	src/io/poll/watch_budget.c \

@@ -18,6 +18,19 @@ const char *address_of(const struct model *m, uint32_t id, char out[ENDPOINT_TEX
 	return n ? endpoint_format(&n->addr, out) : "(unknown)";
 }
 
+const char *address_of_announced_name(const struct node *n)
+{
+	return endpoint_is_set(&n->dial) ? n->announced_addrs : n->host_addrs;
+}
+
+bool address_is_dialled_directly(const struct node *n)
+{
+	const char *announced = endpoint_is_numeric(&n->addr) ? n->addr.host : n->announced_addrs;
+
+	return endpoint_is_set(&n->dial) && !endpoint_is_loopback(&n->dial) && announced[0] &&
+	       strcmp(announced, n->host_addrs) == 0;
+}
+
 /* --- the Sentinels' entries ------------------------------------------------------------------- */
 
 bool address_began_nameless(const struct sentinel_instance *f)

@@ -10,6 +10,13 @@
 
 /* Marks a test connection (connect_probe.h) to the address that a cluster node calls its own. */
 #define PROBE_ANNOUNCED "announced"
+/* Marks an ASK_RESOLVED for the host name that a target announces, instead of the one that is dialled. */
+#define RESOLVED_ANNOUNCED "announced"
+
+/* Returns the addresses of the host name that n announces, separated by spaces; or "". */
+const char *address_of_announced_name(const struct node *n);
+/* True if n was given by a name or address of its own host, and not by that of a forwarder. */
+bool address_is_dialled_directly(const struct node *n);
 
 /* Call after the line's ping and pong times are stored in n->member. */
 void address_observe_line(const struct model *m, struct node *n, const struct node *observer,

@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "model/store.h"
+#include "model/known_server.h"
 #include "model/route.h"
 #include "model/sentinel/sides.h"
 
@@ -120,6 +121,7 @@ static void take_place(struct model *m, struct node *n, const struct node *from)
 	n->dial = from->dial;
 	n->is_target = from->is_target;
 	memcpy(n->host_addrs, from->host_addrs, sizeof(n->host_addrs));
+	memcpy(n->announced_addrs, from->announced_addrs, sizeof(n->announced_addrs));
 	node_add_key(m, n, "", endpoint_format(&n->addr, text));
 	if (endpoint_is_set(&n->dial))
 		node_add_key(m, n, "", endpoint_format(&n->dial, text));
@@ -198,6 +200,12 @@ void apply_resolved(struct model *m, const struct observation *obs, struct node 
 	}
 }
 
+void apply_announced_addrs(struct model *m, const struct observation *obs, struct node *n)
+{
+	text_format(n->announced_addrs, sizeof(n->announced_addrs), "%s", is_one_server(obs->u.addrs) ? obs->u.addrs : "");
+	m->changed |= TOPIC_NODES;
+}
+
 /* Whom its keys lead to by address. */
 static struct node *twin_by_name(const struct model *m, const struct node *n)
 {
@@ -210,9 +218,58 @@ static struct node *twin_by_name(const struct model *m, const struct node *n)
 	return NULL;
 }
 
+/* True for a target that was given by a name, and that neither has replied nor is listed by that name. */
+static bool is_unmatched_name(const struct model *m, const struct node *n)
+{
+	return n->is_target && n->host_addrs[0] != '\0' && !endpoint_is_set(&n->dial) && node_connect_fails(n) &&
+	       n->link.last_reply_ms == 0 && !n->is_sentinel && n->member == NULL && n->lag_at_ms == 0 &&
+	       n->monitored_ms == 0 && node_named_by(m, n) == NULL;
+}
+
+static bool resolve_alike(const struct model *m, const struct node *a, const struct node *b)
+{
+	return a != b && a->addr.port == b->addr.port && strcmp(a->host_addrs, b->host_addrs) == 0 &&
+	       deployment_get(m, a->deployment_id)->profile == deployment_get(m, b->deployment_id)->profile;
+}
+
+/* A proxy that routes by the TLS name gives several servers one address, so a third name rules both out. */
+static struct node *only_other_name(const struct model *m, const struct node *n)
+{
+	const struct node *found = NULL;
+	FOR_EACH_MODEL_NODE(other, m) {
+		if (!resolve_alike(m, n, other))
+			continue;
+		if (found != NULL)
+			return NULL;
+		found = other;
+	}
+	return found != NULL ? node_get(m, found->id) : NULL;
+}
+
+/* Merges a target into the member whose announced name has the same addresses. n is either one. */
+static bool join_by_names(struct model *m, struct node *n)
+{
+	struct node *other = n->host_addrs[0] != '\0' ? only_other_name(m, n) : NULL;
+	if (other == NULL)
+		return false;
+	struct node *target = n->is_target ? n : other, *member = n->is_target ? other : n;
+	if (member->is_target || node_replies(member) || !is_unmatched_name(m, target))
+		return false;
+	const struct node listed = *member;
+	n = node_merge(m, member, target);
+	memcpy(n->announced_addrs, n->host_addrs, sizeof(n->announced_addrs));
+	n->said_down = listed.said_down;
+	n->said_down_ms = listed.said_down_ms;
+	n->said_down_by = listed.said_down_by;
+	n->monitored_ms = listed.monitored_ms;
+	return true;
+}
+
 void node_join_twin(struct model *m, struct node *n)
 {
 	char text[ENDPOINT_TEXT_BYTES];
+	if (join_by_names(m, n))
+		return;
 	if (!is_unidentified(m, n))
 		return;
 	struct node *twin = node_by_key(m, RESOLVED, endpoint_format(&n->addr, text));

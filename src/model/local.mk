@@ -28,6 +28,7 @@ libmodel_a_SOURCES = \
 	src/model/permission.c src/model/permission.h \
 	src/model/phase.c src/model/phase.h \
 	src/model/server_timing.h \
+	src/model/known_server.c src/model/known_server.h \
 	src/model/presence.c src/model/presence.h \
 	src/model/rewrite_policy.h \
 	src/model/retired_targets.c src/model/retired_targets.h \

@@ -308,6 +308,7 @@ struct node {
 	struct endpoint addr;    /* identity: as announced by its deployment, else as given */
 	struct endpoint dial;    /* how the target was written, when it differs; else unset */
 	char host_addrs[96];     /* what its host name stands for here, with blanks between; "" no name */
+	char announced_addrs[96]; /* with a `dial`, the same as host_addrs for the host of addr */
 	struct node_labels *labels; /* model/inventory/node_labels.h; owned; NULL: none */
 	char *host_name;         /* model/host_names.h; owned; NULL: none */
 	char named_address[NUMERIC_HOST_BYTES]; /* the host of addr when host_name was stored */
@@ -346,6 +347,7 @@ struct node {
 	int64_t tilt_seen_ms;    /* when a Sentinel was last seen to enter TILT mode; 0: never */
 	int64_t exited_ms;       /* when its peers last confirmed that the process is down */
 	int64_t returned_ms;     /* when it answered again after an outage; 0: none was seen */
+	bool is_known_server;    /* a stored result: ask model/known_server.h */
 	bool has_served;         /* it was seen as a linked replica, a master with keys or slots, or a Sentinel */
 	int64_t rejoined_ms;     /* the last sign of CLUSTER RESET: model/cluster/reset.h; 0: none */
 	struct role_facts role_fast; /* ROLE during a promotion */

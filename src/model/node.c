@@ -522,6 +522,7 @@ struct node *node_merge(struct model *m, struct node *a, struct node *b)
 	else
 		take_announced_addr(keep, drop);
 	keep->is_target |= drop->is_target;
+	keep->is_known_server |= drop->is_known_server;
 	if (keep->unfinished_wall_ms == 0) {
 		keep->unfinished_wall_ms = drop->unfinished_wall_ms;
 		keep->unfinished_id = drop->unfinished_id;

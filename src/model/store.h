@@ -286,6 +286,8 @@ bool members_are_clones(const struct model *m, const struct node *known, const s
 void apply_resolved(struct model *m, const struct observation *obs, struct node *n);
 /* It does not say who it is: the same server may be listed by its name as well, or by its address. */
 void node_join_twin(struct model *m, struct node *n);
+/* Applies the ASK_RESOLVED for the name that a target announces. */
+void apply_announced_addrs(struct model *m, const struct observation *obs, struct node *n);
 /* After a Sentinel's word on a group: its master is there, with an address or without. */
 void group_claim_master(struct model *m, const struct group *g);
 /* The node that the view names. */

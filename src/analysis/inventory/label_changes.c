@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/address.h"
 
 struct node_label_plan {
 	uint32_t node_id;
@@ -37,7 +38,7 @@ static const struct inventory_entry *find_announced(const struct inventory *inv,
 						    const struct node *n, uint16_t port)
 {
 	const struct inventory_entry *e = inventory_find(inv, n->addr.host, port);
-	const char *at = endpoint_is_set(&n->dial) ? "" : n->host_addrs;
+	const char *at = address_of_announced_name(n);
 	struct endpoint resolved;
 
 	if (!e && n->member)

@@ -9,6 +9,7 @@
 #include "base/string_map.h"
 #include "base/text.h"
 #include "analysis/failover/readiness_votes.h"
+#include "model/address.h"
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/host_private.h"
 #include "model/probe/probe.h"
@@ -40,12 +41,14 @@ static void add_name(struct host *h, const char *name, size_t len)
 }
 
 /* Visits the node's announced host names and their resolved addresses, until `visit` returns true.
- * The dialled address is skipped, because one forwarding host may lead to many machines. */
+ * Any other dialled address is skipped, because one forwarding host may lead to many machines. */
 static bool each_name(const struct node *n, struct host *h,
 		      bool (*visit)(struct host *, const char *, size_t))
 {
-	const char *at = endpoint_is_set(&n->dial) ? "" : n->host_addrs;
+	const char *at = address_of_announced_name(n);
 	if (visit(h, n->addr.host, strlen(n->addr.host)))
+		return true;
+	if (address_is_dialled_directly(n) && visit(h, n->dial.host, strlen(n->dial.host)))
 		return true;
 	if (n->member && !h->ignores_hostnames &&
 	    visit(h, n->member->hostname, strlen(n->member->hostname)))

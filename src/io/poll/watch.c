@@ -240,6 +240,7 @@ static void drop_entry(struct entry *e)
 
 	close_command_link(e);
 	close_link(&e->events);
+	resolver_cancel(e->announced_query);
 	watch_forget_dump(e);
 	watch_leave_slice(e);
 	tls_session_free(e->knock_session);
@@ -320,6 +321,8 @@ static void follow_node(struct watch *w, const struct node *n)
 	follow_address(e, &e->events, addr, n->event_link.state);
 	if (!e->link)
 		e->link = new_link(e, n, false);
+	if (!endpoint_is_set(&profile_of(w, n)->proxy.addr)) /* else only the proxy resolves names */
+		watch_resolve_announced(e, n);
 	kind = kind_of(e, n);
 	if (watch_kind_is_open(w, n))
 		w->kinds_open = true;
@@ -472,6 +475,8 @@ static bool entry_settled(const struct entry *e)
 
 	if (!e->link)
 		return true;
+	if (watch_announced_is_due(e))
+		return false;
 	if (e->state >= LINK_FAILED)
 		return !other_way_is_next(e) && !link_tries_others(e->link);
 	if (e->state != LINK_UP)

@@ -12,11 +12,9 @@
 #include "io/redis/parse.h"
 #include "model/endpoint/virtual_ip.h"
 
-static void report(struct entry *e, const char *arg, const struct endpoint *addr)
+void watch_report_resolved(struct entry *e, const char *arg, const char *text)
 {
-	char text[ENDPOINT_TEXT_BYTES];
-	const struct reply reply = {
-	    .type = REPLY_STRING, .str = endpoint_format(addr, text), .len = strlen(text)};
+	const struct reply reply = {.type = REPLY_STRING, .str = text, .len = strlen(text)};
 	struct observation obs = {.question = ASK_RESOLVED,
 				  .node_id = e->id,
 				  .arg = arg,
@@ -27,6 +25,13 @@ static void report(struct entry *e, const char *arg, const struct endpoint *addr
 
 	parse_reply(e->watch->parser, &reply, &obs);
 	watch_give(e->watch, &obs);
+}
+
+static void report(struct entry *e, const char *arg, const struct endpoint *addr)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+
+	watch_report_resolved(e, arg, endpoint_format(addr, text));
 }
 
 /* Parses the first client's local address: "... laddr=172.18.0.3:6379 ...". */

@@ -463,26 +463,15 @@ static void on_resolved(struct link *l, const struct resolved *addrs, void *owne
 	struct entry *e = owner;
 	const struct node *n = model_node(e->watch->config.model, e->id);
 	const struct endpoint *dialled = link_addr(l);
-	char host[NI_MAXHOST];
 	struct buf text = BUF_INIT;
-	struct reply reply = { .type = REPLY_STRING };
-	struct observation obs = { .question = ASK_RESOLVED, .node_id = e->id,
-				   .recv_ms = clock_mono_ms(), .wall_ms = clock_wall_ms(),
-				   .rtt_us = -1, .raw = &reply };
 
 	if (!n || !node_is_at(e->watch->config.model, n, dialled))
 		return;
-	for (size_t i = 0; i < addrs->count; i++)
-		if (getnameinfo((const struct sockaddr *)&addrs->addrs[i].addr, addrs->addrs[i].len, host,
-				sizeof(host), NULL, 0, NI_NUMERICHOST) == 0)
-			buf_addf(&text, "%s%s", text.len ? " " : "", host);
+	watch_format_addresses(addrs, &text);
 	if (strcmp(buf_str(&text), dialled->host) != 0 && text.len < sizeof(e->addrs) &&
 	    strcmp(buf_str(&text), e->addrs) != 0) {
 		snprintf(e->addrs, sizeof(e->addrs), "%s", buf_str(&text));
-		reply.str = text.data;
-		reply.len = text.len;
-		parse_reply(e->watch->parser, &reply, &obs);
-		watch_give(e->watch, &obs);
+		watch_report_resolved(e, NULL, buf_str(&text));
 	}
 	buf_free(&text);
 }

@@ -100,6 +100,9 @@ struct entry { /* a node that is watched */
 	bool has_checked_virtual_ip;
 	enum { ADDRESS_OPEN, ADDRESS_WAITS, ADDRESS_TOLD } address; /* its own, of a target that nobody lists */
 	uint16_t own_port;
+	struct endpoint announced; /* the name that watch_announced.c looked up last */
+	struct resolver_query *announced_query;
+	int64_t announced_ms;
 };
 
 #define FIRST_SENTINELS_MAX 5 /* sets up to this size are asked whole the first time */
@@ -257,6 +260,14 @@ void watch_note_version(struct entry *e); /* after each full INFO */
 void watch_ask_address(struct entry *e); /* after each INFO */
 void watch_check_virtual_ip(struct entry *e); /* after each INFO */
 bool watch_address_is_due(const struct entry *e); /* for --once */
+/* Gives the model an ASK_RESOLVED with that argument, which may be NULL. */
+void watch_report_resolved(struct entry *e, const char *arg, const char *text);
+
+/* watch_announced.c */
+struct resolved;
+void watch_format_addresses(const struct resolved *addrs, struct buf *out);
+void watch_resolve_announced(struct entry *e, const struct node *n);
+bool watch_announced_is_due(const struct entry *e); /* for --once */
 
 /* --- watch_settings.c --- */
 void watch_ask_settings(struct entry *e, enum question answered);

@@ -6,6 +6,7 @@
 #include "base/string_map.h"
 #include "base/text.h"
 #include "model/history/history_import_private.h"
+#include "model/known_server.h"
 #include "model/route.h"
 #include "model/store.h"
 
@@ -45,6 +46,7 @@ struct imported_copies {
 	size_t old_master_count, old_master_cap;
 	struct promotion *promotions; /* until both servers are known */
 	size_t promotion_count, promotion_cap;
+	struct string_map *known;  /* by profile and address: 1 for a known server */
 	struct string_map *places; /* by profile and address: the index in records, plus 1 */
 	struct copy_record *records;
 	size_t count, cap;
@@ -84,6 +86,15 @@ static void add_record(struct imported_copies *all, const struct node *n, uint32
 	*string_map_put(&all->places, key_of(profile, &n->addr, key)) = all->count;
 	if (endpoint_is_set(&n->dial))
 		*string_map_put(&all->places, key_of(profile, &n->dial, key)) = all->count;
+}
+
+static void add_known_server(struct imported_copies *all, const struct node *n, uint32_t profile)
+{
+	char key[KEY_BYTES];
+
+	*string_map_put(&all->known, key_of(profile, &n->addr, key)) = 1;
+	if (endpoint_is_set(&n->dial))
+		*string_map_put(&all->known, key_of(profile, &n->dial, key)) = 1;
 }
 
 static void add_promotion(struct imported_copies *all, const struct node *old,
@@ -129,6 +140,8 @@ bool import_copies(struct model *m, const struct model *old, int64_t shift_ms, i
 	for (size_t cursor = 0; (n = model_next_node(old, &cursor));) {
 		const struct deployment *d = model_deployment(m, deployment_map[n->deployment_id]);
 
+		if (d && !node_is_mere_address(old, n))
+			add_known_server(m->imported_copies, n, d->profile);
 		if (d && n->copy.held.at_ms != 0)
 			add_record(m->imported_copies, n, d->profile, shift_ms, gap_ms);
 		if (d && left_behind_by(old, n, &promoted) && !route_is_only_address(n))
@@ -183,6 +196,15 @@ static void adopt_record(struct model *m, struct node *n)
 		n->copy = all->records[*place - 1];
 	}
 	*place = 0;
+}
+
+static void recognise(const struct model *m, struct node *n)
+{
+	uint32_t profile = model_deployment(m, n->deployment_id)->profile;
+	char key[KEY_BYTES];
+
+	if (string_map_get(m->imported_copies->known, key_of(profile, &n->addr, key)) > 0)
+		n->is_known_server = true;
 }
 
 static struct node *obtain_remembered(struct model *m, uint32_t deployment_id,
@@ -307,6 +329,8 @@ void import_copies_observe(struct model *m, const struct observation *obs)
 
 	if (all)
 		drop_announced(m, all);
+	if (n && obs->question == ASK_LINK)
+		recognise(m, n);
 	if (!n || n->is_sentinel)
 		return;
 	if (obs->question == ASK_LINK && n->copy.held.at_ms == 0)
@@ -335,6 +359,7 @@ void import_copies_observe(struct model *m, const struct observation *obs)
 void import_copies_free(struct model *m)
 {
 	if (m->imported_copies) {
+		string_map_free(m->imported_copies->known);
 		string_map_free(m->imported_copies->places);
 		free(m->imported_copies->records);
 		free(m->imported_copies->remembered);

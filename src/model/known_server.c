@@ -1,0 +1,145 @@
+#include "model/known_server.h"
+
+#include "model/store.h"
+
+/* A Sentinel's timers of one entry start within this time of each other. */
+#define SAME_MOMENT_MS 100
+/* A replica dates the loss of its link in whole seconds. */
+#define LINK_DATE_MS 2000
+
+/* --- evidence --------------------------------------------------------------------------------- */
+
+static bool has_replied(const struct node *n)
+{
+	return node_replies(n) || n->link.last_reply_ms != 0 || n->info_at_ms != 0 ||
+	       n->copy.held.at_ms != 0;
+}
+
+static bool has_id(const struct node *n)
+{
+	return n->run_id[0] || n->sentinel_id[0] || n->cluster_id[0];
+}
+
+/* A new entry dates its last reply from its creation (sentinel.c:createInstanceLink). */
+static bool entry_had_reply(const struct listed_facts *f)
+{
+	return f->run_id[0] || (f->last_ping_reply_ms >= 0 &&
+				f->role_reported_time_ms > f->last_ping_reply_ms + SAME_MOMENT_MS);
+}
+
+static bool view_had_reply(const struct model *m, const struct group *g,
+			   const struct sentinel_view *v, const struct node *n)
+{
+	const struct member_view *entry = member_view_find(v->replicas, v->replica_count, n->id);
+	const struct listed_facts master = listed_facts_of(&v->facts);
+
+	if (group_named(m, g, v) == n)
+		return entry_had_reply(&master);
+	return entry && entry_had_reply(&entry->facts);
+}
+
+static bool has_replied_to_sentinel(const struct model *m, const struct deployment *d,
+				    const struct node *n)
+{
+	for (size_t i = 0; i < d->group_count; i++)
+		for (size_t k = 0; k < d->groups[i]->view_count; k++)
+			if (view_had_reply(m, d->groups[i], &d->groups[i]->views[k], n))
+				return true;
+	return false;
+}
+
+/* After REPLICAOF, the age of a lost link may be that of the link to the previous master. */
+static bool had_link(const struct node *replica)
+{
+	const struct info_facts *f = &replica->info;
+
+	if (f->master_link_up == 1 || f->sync_read_bytes > 0)
+		return true;
+	if (f->master_link_down_s < 0)
+		return false;
+	return replica->repointed_ms == 0 ||
+	       f->master_link_down_s <
+		   (replica->info_at_ms - replica->repointed_ms - LINK_DATE_MS) / 1000;
+}
+
+static bool may_hold_data(const struct node *n)
+{
+	return n->info.keys != 0 || n->info.loading == 1;
+}
+
+static bool follows(const struct node *replica, const struct node *n)
+{
+	return replica->upstream_id == n->id && replica->info_at_ms != 0;
+}
+
+static bool has_fed_replica(const struct model *m, const struct node *n)
+{
+	FOR_EACH_NODE(replica, m, n->deployment_id)
+		if (follows(replica, n) && (had_link(replica) || may_hold_data(replica)))
+			return true;
+	return false;
+}
+
+/* A failover creates all entries anew, so only the promoted replica's data shows the old master. */
+static bool may_have_fed_master(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (!master || master == n || !group_replica_view(g, n->id))
+		return false;
+	return group_best_view(g) && group_best_view(g)->facts.config_epoch > 0 &&
+	       may_hold_data(master);
+}
+
+static bool is_known_server(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	bool was_listed_by_master = n->lag_at_ms != 0;
+
+	if (n->is_known_server || has_replied(n) || has_id(n) || was_listed_by_master)
+		return true;
+	if (!d)
+		return false;
+	return has_replied_to_sentinel(m, d, n) || has_fed_replica(m, n) ||
+	       may_have_fed_master(m, n);
+}
+
+bool node_is_mere_address(const struct model *m, const struct node *n)
+{
+	return n && endpoint_is_set(&n->addr) && !is_known_server(m, n);
+}
+
+void known_servers_remember(struct model *m)
+{
+	FOR_EACH_MODEL_NODE(n, m)
+		if (!n->is_known_server && is_known_server(m, n))
+			node_get(m, n->id)->is_known_server = true;
+}
+
+/* --- who names an address --------------------------------------------------------------------- */
+
+const struct node *node_named_as_master_by(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	for (size_t i = 0; d && i < d->group_count; i++)
+		FOR_EACH_ANSWERING_VIEW(v, m, d->groups[i])
+			if (group_named(m, d->groups[i], v) == n)
+				return model_node(m, v->sentinel_id);
+	FOR_EACH_NODE(replica, m, n->deployment_id)
+		if (follows(replica, n))
+			return replica;
+	return NULL;
+}
+
+const struct node *node_named_by(const struct model *m, const struct node *n)
+{
+	const struct node *member = node_named_as_master_by(m, n);
+	const struct group *g = model_group(m, n->group_id);
+	const struct member_view *entry = g ? group_replica_view(g, n->id) : NULL;
+
+	if (member || !entry)
+		return member;
+	return model_node(m, entry->sentinel_id);
+}

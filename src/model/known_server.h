@@ -1,0 +1,24 @@
+/*
+ * Tells a known server from a mere address. An address is a known server if redoubt or its history
+ * has had a reply from there, or if a member knows a run id or node id for it, has had a link to it,
+ * or holds data as its replica.
+ *
+ * Any other address is only configured somewhere, and may be mistyped or outdated. It may also be a
+ * stopped master with the only copy: after a power failure, restarted Sentinels and empty replicas
+ * know nothing else about it.
+ */
+#ifndef MODEL_KNOWN_SERVER_H
+#define MODEL_KNOWN_SERVER_H
+
+#include "model/model.h"
+
+/* n may be NULL, which is no address. */
+bool node_is_mere_address(const struct model *m, const struct node *n);
+/* Returns a replica or a Sentinel that has n as its master; or NULL. */
+const struct node *node_named_as_master_by(const struct model *m, const struct node *n);
+/* The same, or else a Sentinel that lists n as a replica. */
+const struct node *node_named_by(const struct model *m, const struct node *n);
+/* Stores the evidence, which a member loses when it restarts. */
+void known_servers_remember(struct model *m);
+
+#endif
