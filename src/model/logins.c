@@ -62,10 +62,15 @@ static bool find_lost_password(const struct node *master, const struct node *rep
 	return out->user[0] != '\0';
 }
 
+bool logins_rules_are_current(const struct node *a, const struct node *b)
+{
+	return has_rules_since_change(a, b) && has_rules_since_change(b, a);
+}
+
 bool logins_find_lost_password(const struct node *master, const struct node *replica,
 			       struct lost_password *out)
 {
-	return has_rules_since_change(master, replica) && has_rules_since_change(replica, master) &&
+	return logins_rules_are_current(master, replica) &&
 	       find_lost_password(master, replica, out);
 }
 
@@ -136,24 +141,10 @@ static bool is_refused_by_a_replica(const struct model *m, const struct group *g
 	return false;
 }
 
-static bool lacks_any_password(const struct node *master, const struct node *replica)
+bool logins_rules_differ(const struct model *m, const struct node *master)
 {
-	const char *before = node_settings_of(master)->acl_rules, *after;
-	char user[SETTING_VALUE_BYTES];
-
-	while (acl_next_user(&before, user))
-		if ((after = acl_rules_of(replica, user)) &&
-		    compare_passwords(before, after).lost > 0)
-			return true;
-	return false;
-}
-
-bool logins_lack_password(const struct model *m, const struct node *master)
-{
-	const struct group *g = model_group(m, master->group_id);
-
-	FOR_EACH_MEMBER(n, m, g)
-		if (acl_rules_differ(master, n) && lacks_any_password(master, n))
+	FOR_EACH_MEMBER(n, m, model_group(m, master->group_id))
+		if (acl_rules_differ(master, n))
 			return true;
 	return false;
 }
@@ -165,7 +156,9 @@ bool logins_differ(const struct model *m, const struct group *g)
 
 	FOR_EACH_MEMBER(n, m, g)
 		if (master && n != master &&
-		    (find_lost_password(master, n, &lost) || is_refused_by_a_replica(m, g, n)))
+		    (find_lost_password(master, n, &lost) ||
+		     acl_lost_right(master, n).loss != RIGHT_KEPT ||
+		     is_refused_by_a_replica(m, g, n)))
 			return true;
 	return false;
 }

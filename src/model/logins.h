@@ -10,6 +10,9 @@
 
 #include "model/acl_users.h"
 
+/* True if a difference between the two servers' ACL rules counts. */
+bool logins_rules_are_current(const struct node *a, const struct node *b);
+
 struct lost_password {
 	char user[SETTING_VALUE_BYTES];
 	bool is_certain; /* clients have that user, and the replica has none of its passwords */
@@ -32,9 +35,9 @@ const char *logins_refusal_text(const struct node *n, enum replica_login login,
 
 /* --- for the poller; these include differences that do not count yet --- */
 
-/* True if any user of this master has a password that a replica lacks. */
-bool logins_lack_password(const struct model *m, const struct node *master);
-/* True if a replica lacks a password of its master, or would refuse another replica. */
+/* True if a replica has other ACL rules than this master. */
+bool logins_rules_differ(const struct model *m, const struct node *master);
+/* True if a replica lacks a password or a right of its master, or would refuse another replica. */
 bool logins_differ(const struct model *m, const struct group *g);
 /* True if the master refuses a replica, or a replica would refuse the master. */
 bool logins_fail_with_master(const struct model *m, const struct group *g);

@@ -140,3 +140,11 @@ const char *version_text(const struct version *v, char out[static VERSION_TEXT_B
 			    v->minor, v->patch);
 	return out;
 }
+
+bool version_is_same_release(const struct node *a, const struct node *b)
+{
+	struct version release = version_of(a);
+
+	release.patch = VERSION_ANY;
+	return version_is_run_by(&release, b);
+}

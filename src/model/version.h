@@ -22,6 +22,8 @@ bool version_parse(const char *text, struct version *out);
 bool version_parse_release(const char *text, struct version *out);
 /* Returns the version that the server last reported; unknown if it only emulates Redis. */
 struct version version_of(const struct node *n);
+/* True if the two servers differ at most in the patch number. */
+bool version_is_same_release(const struct node *a, const struct node *b);
 /*
  * True if `own` equals `wanted` in every part that `wanted` specifies. For example, 8.0.6 matches a
  * wanted 8.0, but 8.2.1 does not.

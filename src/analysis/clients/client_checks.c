@@ -103,7 +103,7 @@ static void update_unread(struct model *m, struct node *n)
 /* --- users that a replica lacks --------------------------------------------------------------- */
 
 /* The master's CLIENT LIST shows whether any client uses an ACL user that a replica lacks, or
- * has with another password. */
+ * has with other rules. */
 enum client_list_need client_list_need_for_users(const struct model *m, const struct node *n)
 {
 	const struct clients *c = node_clients(n);
@@ -111,7 +111,7 @@ enum client_list_need client_list_need_for_users(const struct model *m, const st
 			  n->info_at_ms - c->listed_ms < USERS_LIST_MS;
 
 	if (server_last_role(n) != ROLE_MASTER || is_current || !acl_users_need_poll(m, n) ||
-	    !(acl_users_differ(m, n) || logins_lack_password(m, n)))
+	    !(acl_users_differ(m, n) || logins_rules_differ(m, n)))
 		return NEEDS_NO_LIST;
 	return NEEDS_LIST_AGAIN;
 }

@@ -5,10 +5,19 @@
 
 #include "base/buf.h"
 #include "base/text.h"
-#include "model/acl_users.h"
+#include "model/acl_rights.h"
 #include "model/node_settings.h"
 
-enum part { PART_LOGIN, PART_KEYS, PART_CHANNELS, PART_COMMANDS, PART_SELECTORS, PARTS };
+enum part {
+	PART_LOGIN,
+	PART_KEYS,
+	PART_CHANNELS,
+	PART_COMMANDS,
+	PART_SELECTORS,
+	PART_ROLES,
+	PART_UNKNOWN,
+	PARTS
+};
 
 struct user {
 	const char *name, *rules, *end;
@@ -39,15 +48,22 @@ static bool next_user(struct user *u)
 	return true;
 }
 
-static enum part part_of(char first)
+/* Selectors, roles and the unknown rules come last, in this order. */
+static enum part part_of(const char *word, enum part previous)
 {
-	if (first == '(')
+	if (text_starts_with(word, "unknown-"))
+		return PART_UNKNOWN;
+	if (text_starts_with(word, "role="))
+		return PART_ROLES;
+	if (previous >= PART_SELECTORS)
+		return previous;
+	if (word[0] == '(')
 		return PART_SELECTORS;
-	if (first == '&')
+	if (word[0] == '&')
 		return PART_CHANNELS;
-	if (strchr("~%d", first)) /* 'd' starts a database rule, such as "db=0,1" */
+	if (strchr("~%", word[0]) || acl_is_database_rule(word))
 		return PART_KEYS;
-	return strchr("+-", first) ? PART_COMMANDS : PART_LOGIN;
+	return strchr("+-", word[0]) ? PART_COMMANDS : PART_LOGIN;
 }
 
 static void split_rules(const struct user *u, struct buf parts[static PARTS])
@@ -57,27 +73,26 @@ static void split_rules(const struct user *u, struct buf parts[static PARTS])
 	for (const char *at = u->rules; at < u->end; at = skip_word(at)) {
 		if (text_starts_with(at, "secret-")) /* "password-N" stands for all of them */
 			continue;
-		if (part != PART_SELECTORS) /* selectors come last */
-			part = part_of(*at);
+		part = part_of(at, part);
 		if (parts[part].len > 0)
 			buf_addch(&parts[part], ' ');
 		buf_add(&parts[part], at, strcspn(at, " "));
 	}
 }
 
-/* Before 7.2 a server recomputes the command rules, with a result that depends on its release. */
 static bool is_comparable(const struct comparison *c, enum part part)
 {
-	int major = part == PART_CHANNELS ? 6 : 7;
+	const struct acl_scope scope = acl_scope_of(c->master, c->replica);
 
-	return part <= PART_KEYS || c->same_release ||
-	       (node_version_from(c->master, major, 2) && node_version_from(c->replica, major, 2));
+	if (part <= PART_KEYS || part >= PART_ROLES)
+		return true;
+	return part == PART_CHANNELS ? scope.has_channels : scope.has_commands;
 }
 
 static void compare_user(const struct comparison *c, const struct user *a, const struct user *b)
 {
-	static const char *const names[PARTS] = {"login", "keys", "channels", "commands",
-						 "selectors"};
+	static const char *const names[PARTS] = {"login",     "keys",  "channels",     "commands",
+						 "selectors", "roles", "unknown rules"};
 	struct buf at_master[PARTS] = {0}, at_replica[PARTS] = {0};
 	char item[DIFFERENCE_BYTES];
 

@@ -146,17 +146,14 @@ static bool may_be_promoted(const struct node *n)
 static void compare_group(const struct model *m, const struct group *g, struct differences *out)
 {
 	struct comparison c = {.master = model_node(m, g->master_id), .out = out};
-	struct version release;
 
 	if (!c.master || !node_answers(c.master))
 		return;
-	release = version_of(c.master);
-	release.patch = VERSION_ANY;
 	for (size_t i = 0; i < g->member_count; i++) {
 		c.replica = model_node(m, g->member_ids[i]);
 		if (!c.replica || c.replica == c.master || !node_answers(c.replica))
 			continue;
-		c.same_release = version_is_run_by(&release, c.replica);
+		c.same_release = version_is_same_release(c.master, c.replica);
 		compare_modules(&c);
 		/* A replica for backups or reports has its own settings on purpose. */
 		if (!may_be_promoted(c.replica))

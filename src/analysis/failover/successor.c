@@ -259,11 +259,26 @@ static void check_users(const struct node *master, const struct node *n, struct 
 
 static void check_rights(const struct node *master, const struct node *n, struct successor *out)
 {
-	struct lost_right lost;
+	static const char cure[] = "give that user the master's ACL rules";
+	const struct lost_right lost = acl_lost_right(master, n);
 
-	if (acl_find_lost_write(master, n, &lost))
-		report(out, SUCCESSOR_WORSE, "give that user the master's rules with ACL SETUSER",
-		       "would refuse writes: its user %s may not %s", lost.user, lost.what);
+	if (lost.loss == RIGHT_WRITE_LOST)
+		report(out, SUCCESSOR_WORSE, cure, "would refuse writes: its user %s may not %s",
+		       lost.user, lost.what);
+	else if (lost.loss == RIGHT_KEPT || !logins_rules_are_current(master, n))
+		return;
+	else if (lost.loss == RIGHT_IDLE_WRITE_LOST)
+		report(out, SUCCESSOR_DOUBTFUL, cure, "may refuse writes: its user %s may not %s",
+		       lost.user, lost.what);
+	else if (lost.loss == RIGHT_MAY_BE_LOST)
+		report(out, SUCCESSOR_DOUBTFUL, cure,
+		       "may refuse commands: its user %s has other permissions than on the master",
+		       lost.user);
+	else
+		report(out, SUCCESSOR_DOUBTFUL, "compare ACL LIST on both",
+		       "may refuse clients: its user %s differs in an ACL rule that redoubt does "
+		       "not know",
+		       lost.user);
 }
 
 static void check_user_passwords(const struct node *master, const struct node *n,

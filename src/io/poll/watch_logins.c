@@ -90,7 +90,7 @@ static void confirm_differences(struct watch *w, const struct group *g)
 		if (is_in_doubt && e->logins_ms < logins_last_change_ms(m, g, n))
 			ask_again(w, n, 0);
 	}
-	if (master && logins_lack_password(m, master) && (e = watch_find_up(w, master->id)))
+	if (master && logins_rules_differ(m, master) && (e = watch_find_up(w, master->id)))
 		watch_ask_applications(e);
 }
 

@@ -3,6 +3,9 @@
  * "user app on password-1 secret-1 secret-2 ~app:* -@all +set user default on nopass ~* &* +@all ".
  * "password-1" stands for the user's set of passwords, and each "secret-N" for one of them. The
  * numbers only tell a user's passwords apart; they are not derived from them.
+ *
+ * A user's roles follow its own selectors, as in "role=reader (~* -@all +@read)". Last comes
+ * "unknown-N", which stands for its rules, and for the lines of the list, that redoubt does not know.
  */
 #ifndef REDIS_ACL_RULES_H
 #define REDIS_ACL_RULES_H
@@ -25,7 +28,7 @@ struct password_numbers {
 /* Each function replaces the contents of `out`, and leaves it empty if the reply is malformed or
  * exceeds a limit. */
 
-void acl_rules_strip(struct buf *out, const struct reply *list, struct password_numbers *numbers);
+void acl_rules_strip(struct buf *out, const struct reply *reply, struct password_numbers *numbers);
 /*
  * Reduces masterauth and masteruser to "none", "secret-2" or "secret-2 USER", with the numbers of
  * that user's rules. A name may be a misplaced password, so one that is not among the space-separated

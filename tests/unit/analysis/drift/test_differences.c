@@ -162,7 +162,8 @@ static void acl_differences_are_listed_without_passwords(void **state)
 					 "user a on #beef2 #beef1 %R~y ~x alldbs +set +get"),
 			      "");
 	assert_table_and_free(with_rules("user user on #beef1", "user user on >beef2 token=beef"),
-			      "user user login: on password-1 | on password-2;");
+			      "user user login: on password-1 | on password-2;"
+			      "user user unknown rules: none | unknown-1;");
 	assert_table_and_free(with_rules("user a on +get -@read", "user a on -@read +get"),
 			      "user a commands: +get -@read | -@read +get;");
 	assert_table_and_free(with_rules("user a on ~* (~b +set)", "user a on ~a"),
@@ -170,6 +171,16 @@ static void acl_differences_are_listed_without_passwords(void **state)
 	assert_table_and_free(with_rules("user a on", "user ab on"),
 			      "user a: exists | missing;user ab: missing | exists;");
 	assert_table_and_free(with_rules("user a on", "nonsense"), "");
+	/* As two processes of Redis 7.0 list one user. */
+	assert_table_and_free(
+	    with_rules("user a on -@all +@transaction -unwatch +role -watch +client|id "
+		       "+client|kill -config +config|get (~a +get -del)",
+		       "user a on -@all +@transaction +client|kill -config +config|get -watch "
+		       "+client|id -unwatch +role (~a -del +get)"),
+	    "");
+	assert_table_and_free(
+	    with_rules("user a on -config +config|get", "user a on +config|get -config"),
+	    "user a commands: -config +config|get | +config|get -config;");
 }
 
 static void assert_verdict_and_free(struct world w, const char *expected)

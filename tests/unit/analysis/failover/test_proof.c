@@ -394,7 +394,8 @@ static void candidate_must_keep_the_rights(void **state)
 	    {"user default off nopass ~* &* +@all ", "may not log in"},
 	    {"user default on password-1 ~* &* +@all ", "without a password"},
 	    {ADMIN "-flushall ", NULL},
-	    {ADMIN "user unused on nopass -@all ", NULL},
+	    {ADMIN "user unused on nopass -@all ", "may refuse writes: its user unused"},
+	    {ADMIN "user unused on nopass ~* +@write -flushall ", NULL},
 	};
 
 	(void)state;
@@ -648,6 +649,60 @@ static void candidate_must_accept_the_passwords(void **state)
 	assert_passwords(USER("app", NEW), USER("app", " nopass"), NULL);
 	assert_passwords("user probe on" NEW " -@all +info", "user probe on" OLD " -@all +info",
 			 NULL);
+}
+
+/* An application is logged in as "app". */
+static void assert_rights(const char *master, const char *candidate, const char *words)
+{
+	struct world w = listed_world();
+	struct buf list = BUF_INIT;
+
+	buf_addstr(&list, "id=3 addr=127.0.0.1:5 name= db=0 flags=N cmd=set user=app\n");
+	apply_client_list(&w, 21001, NULL, &list);
+	apply_acl_list(&w, 21001, master);
+	apply_acl_list(&w, 21002, candidate);
+	assert_doubt(&w, CONDITION_WRITES, words);
+}
+
+#define APP     "user app on nopass "
+#define WRITERS "role writer ~* -@all +@write;"
+
+static void a_narrower_permission_is_a_doubt(void **state)
+{
+	(void)state;
+	assert_rights(APP "~* +@all", APP "~* +@all -eval", "has other permissions");
+	assert_rights(APP "~* -@all +get +set", APP "~* -@all +set", "has other permissions");
+	assert_rights(APP "~* &news +@all", APP "~* resetchannels +@all", "has other permissions");
+	assert_rights(APP "~* +@all", APP "~* db=1 +@all", "has other permissions");
+	assert_rights(APP "-@all (~a +set)", APP "-@all (~a +get)", "may not run SET");
+	assert_rights(APP "~a +@all", APP "~b +@all (~* +get)", "may not write the same keys");
+	assert_rights(APP "~* +@all -eval", APP "~* +@all", NULL);
+	assert_rights(APP "~a -@all +set", APP "~a ~b &* -@all +get +set", NULL);
+	assert_rights(APP "~a db=1 -@all +set (~b +get)", APP "~* +@all", NULL);
+}
+
+static void roles_count_as_their_rules(void **state)
+{
+	(void)state;
+	assert_rights(WRITERS USER("app", NEW), WRITERS USER("app", OLD), "lacks a password");
+	assert_rights(WRITERS APP "-@all role=writer", WRITERS APP "-@all", "may not run SET");
+	assert_rights(WRITERS APP "-@all role=writer",
+		      "role writer ~* -@all +@read;" APP "-@all role=writer", "may not run SET");
+	assert_rights(WRITERS APP "-@all role=writer", APP "~* -@all +@write", NULL);
+	assert_rights("role idle -@all;" WRITERS APP "-@all role=writer,idle",
+		      "role idle -@all;" WRITERS APP "-@all role=idle,writer", NULL);
+	assert_rights(WRITERS APP "~* +@all", APP "~* +@all", NULL);
+}
+
+static void an_unknown_rule_is_a_doubt_if_it_differs(void **state)
+{
+	(void)state;
+	assert_rights(APP "~* +@all from=a", APP "~* +@all from=b", "redoubt does not know");
+	assert_rights(APP "~* +@all", "limit app 5;" APP "~* +@all", "redoubt does not know");
+	assert_rights("limit app 5;" APP "~* +@all from=a", "limit app 5;" APP "~* +@all from=a",
+		      NULL);
+	assert_rights("limit app 5;" USER("app", NEW), "limit app 5;" USER("app", OLD),
+		      "lacks a password");
 }
 
 static void a_rotation_between_two_reads_is_no_difference(void **state)
@@ -932,6 +987,9 @@ int main(void)
 	    cmocka_unit_test(nothing_is_known_if_all_standalone_members_reject_the_login),
 	    cmocka_unit_test(candidate_must_have_ended_its_own_failover),
 	    cmocka_unit_test(candidate_must_accept_the_passwords),
+	    cmocka_unit_test(a_narrower_permission_is_a_doubt),
+	    cmocka_unit_test(roles_count_as_their_rules),
+	    cmocka_unit_test(an_unknown_rule_is_a_doubt_if_it_differs),
 	    cmocka_unit_test(a_rotation_between_two_reads_is_no_difference),
 	    cmocka_unit_test(candidate_must_accept_the_other_replicas),
 	    cmocka_unit_test(an_unknown_masteruser_is_not_stored),
