@@ -5,20 +5,23 @@
 #include "base/text.h"
 #include "model/clients/clients.h"
 
-/* The lists have what COMMAND reports in Redis 6.2 to 8.8 and Valkey 8 to 9.1. */
+/* The lists have what COMMAND reports in Redis 6.2 to 8.12 and Valkey 8 to 9.2. BLESS and
+ * HIMPORT are left out, because only some of their subcommands write. */
 static const char write_commands[] =
-    " append ardel ardelrange arinsert armset arring arseek arset bitfield bitop blmove blmpop "
-    "blpop brpop brpoplpush bzmpop bzpopmax bzpopmin copy decr decrby del delex delifeq "
-    "expire expireat flushall flushdb geoadd georadius georadiusbymember geosearchstore "
-    "getdel getex getset hdel hexpire hexpireat hgetdel hgetex hincrby hincrbyfloat hmset "
-    "hpersist hpexpire hpexpireat hset hsetex hsetnx incr incrby incrbyfloat increx linsert "
-    "lmove lmpop lpop lpush lpushx lrem lset ltrim migrate move mset msetex msetnx persist "
-    "pexpire pexpireat pfadd pfdebug pfmerge psetex rename renamenx restore restore-asking "
-    "rpop rpoplpush rpush rpushx sadd sdiffstore set setbit setex setnx setrange sinterstore "
-    "smove sort spop srem sunionstore swapdb trimslots unlink vadd vrem vsetattr xack xackdel "
-    "xadd xautoclaim xcfgset xclaim xdel xdelex xgroup xidmprecord xnack xreadgroup xsetid "
-    "xtrim zadd zdiffstore zincrby zinterstore zmpop zpopmax zpopmin zrangestore zrem "
-    "zremrangebylex zremrangebyrank zremrangebyscore zunionstore ";
+    " append ardel ardelrange arinsert armset arring arseek arset bitfield bitop blmove "
+    "blmovem blmpop blpop brpop brpoplpush bzmove bzmpop bzpopmax bzpopmin copy decr decrby "
+    "del delex delifeq expire expireat flushall flushdb geoadd georadius georadiusbymember "
+    "geosearchstore getdel getex getset hdel hexpire hexpireat hgetdel hgetex hincrby "
+    "hincrbyfloat hmset hpersist hpexpire hpexpireat hset hsetex hsetnx incr incrby "
+    "incrbyfloat increx linsert lmove lmovem lmpop lpop lpush lpushx lrem lset ltrim migrate "
+    "move mset msetex msetnx persist pexpire pexpireat pfadd pfdebug pfmerge phdel phmset "
+    "phpathdel phset psetex rename renamenx restore restore-asking rpop rpoplpush rpush rpushx "
+    "sadd saddex sdiffstore set setbit setex setnx setrange sexpire sexpireat sinterstore "
+    "smove sort spersist spexpire spexpireat spop srem sunionstore swapdb trimslots unlink "
+    "vadd vrem vsetattr xack xackdel xadd xautoclaim xcfgset xclaim xdel xdelex xgroup "
+    "xidmprecord xnack xreadgroup xsetid xtrim zadd zdiffstore zincrby zinterstore zmove "
+    "zmovemember zmpop zpopmax zpopmin zrangestore zrem zremrangebylex zremrangebyrank "
+    "zremrangebyscore zunionstore ";
 
 /* A write pause also postpones these, because they may replicate (server.c:processCommand). */
 static const char replicated_commands[] =
@@ -27,26 +30,27 @@ static const char replicated_commands[] =
 /* NULL stands for a client that has sent no command. */
 static const char other_commands[] =
     " NULL acl arcount arget argetrange argrep arinfo arlastitems arlen armget arnext arop "
-    "arscan asking auth bgrewriteaof bgsave bitcount bitfield_ro bitpos client cluster "
-    "clusterscan command commandlog config dbsize debug digest discard dump echo eval_ro "
-    "evalsha_ro exists expiretime failover fcall_ro geodist geohash geopos georadius_ro "
-    "georadiusbymember_ro geosearch get getbit getrange hello hexists hexpiretime hget "
-    "hgetall hkeys hlen hmget hotkeys hpexpiretime hpttl hrandfield hscan hstrlen httl hvals "
-    "info keys lastsave latency lcs lindex llen lolwut lpos lrange memory mget module monitor "
-    "multi object pexpiretime pfselftest ping psubscribe psync pttl pubsub punsubscribe quit "
-    "randomkey readonly readwrite replconf replicaof reset role save scan scard sdiff select "
-    "sentinel shutdown sinter sintercard sismember slaveof slowlog smembers smismember "
-    "sort_ro srandmember sscan ssubscribe strlen subscribe substr sunion sunsubscribe sync "
-    "time touch ttl type unsubscribe unwatch vcard vdim vemb vgetattr vinfo vismember vlinks "
-    "vrandmember vrange vsim wait waitaof watch xinfo xlen xpending xrange xread xrevrange "
-    "zcard zcount zdiff zinter zintercard zlexcount zmscore zrandmember zrange zrangebylex "
-    "zrangebyscore zrank zrevrange zrevrangebylex zrevrangebyscore zrevrank zscan zscore "
-    "zunion ";
+    "arscan asking auth backup bgrewriteaof bgsave bitcount bitfield_ro bitpos "
+    "bitrangeintarray client cluster clusterscan command commandlog config dbsize debug digest "
+    "discard dump echo eval_ro evalsha_ro exists expiretime failover fcall_ro geodist geohash "
+    "geopos georadius_ro georadiusbymember_ro geosearch get getbit getrange hello hexists "
+    "hexpiretime hget hgetall hkeys hlen hmget hotkeys hpexpiretime hpttl hrandfield hscan "
+    "hstrlen httl hvals info keys lastsave latency lcs lindex llen lolwut lpos lrange memory "
+    "mget module monitor multi object pexpiretime pfselftest phget phgetall phmget phpathcount "
+    "phpathexists phpathscan phprefixes phscan ping psubscribe psync pttl pubsub punsubscribe "
+    "quit randomkey readonly readwrite replconf replicaof reset role save scan scard sdiff "
+    "sdiffcard select sentinel sexpiretime shutdown sinter sintercard sismember slaveof "
+    "slowlog smembers smismember sort_ro spexpiretime spttl srandmember sscan ssubscribe "
+    "strlen sttl subscribe substr sunion sunioncard sunsubscribe sync time touch ttl type "
+    "unsubscribe unwatch vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange "
+    "vsim wait waitaof watch xinfo xlen xpending xrange xread xrevrange zcard zcount zdiff "
+    "zinter zintercard zlexcount zmscore zrandmember zrange zrangebylex zrangebyscore zrank "
+    "zrevrange zrevrangebylex zrevrangebyscore zrevrank zscan zscore zunion ";
 
 /* The writes that can wait without a pause. */
 static const char blocking_commands[] =
-    " blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin flushall flushdb "
-    "xreadgroup ";
+    " blmove blmovem blmpop blpop brpop brpoplpush bzmove bzmpop bzpopmax bzpopmin flushall "
+    "flushdb xreadgroup ";
 
 /* A subcommand counts as its command. */
 static bool is_in(const char *list, struct span name)

@@ -52,11 +52,12 @@ bool command_is_script(const char *name)
 bool command_takes_keys(const char *name)
 {
 	static const char *const many[] = {
-	    "BITOP",      "DEL",         "EXISTS",     "JSON.MGET",   "JSON.MSET",  "MGET",
-	    "MSET",       "MSETEX",      "MSETNX",     "PFCOUNT",     "PFMERGE",    "SDIFF",
-	    "SDIFFSTORE", "SINTER",      "SINTERCARD", "SINTERSTORE", "SUNION",     "SUNIONSTORE",
-	    "TOUCH",      "UNLINK",      "WATCH",      "ZDIFF",       "ZDIFFSTORE", "ZINTER",
-	    "ZINTERCARD", "ZINTERSTORE", "ZUNION",     "ZUNIONSTORE", NULL};
+	    "BITOP",      "DEL",         "EXISTS",     "JSON.MGET",   "JSON.MSET",   "MGET",
+	    "MSET",       "MSETEX",      "MSETNX",     "PFCOUNT",     "PFMERGE",     "SDIFF",
+	    "SDIFFCARD",  "SDIFFSTORE",  "SINTER",     "SINTERCARD",  "SINTERSTORE", "SUNION",
+	    "SUNIONCARD", "SUNIONSTORE", "TOUCH",      "UNLINK",      "WATCH",       "ZDIFF",
+	    "ZDIFFSTORE", "ZINTER",      "ZINTERCARD", "ZINTERSTORE", "ZUNION",      "ZUNIONSTORE",
+	    NULL};
 
 	return is_one_of(name, many);
 }

@@ -12,9 +12,9 @@ static const struct {
 	int rdb;
 	bool valkey;
 } releases[] = {
-    {9, 2, 81, true},  {9, 0, 80, true},  {7, 2, 11, true},  {8, 10, 15, false},
-    {8, 8, 14, false}, {8, 6, 13, false}, {7, 4, 12, false}, {7, 2, 11, false},
-    {7, 0, 10, false}, {5, 0, 9, false},  {4, 0, 8, false},
+    {9, 2, 81, true},   {9, 0, 80, true},  {7, 2, 11, true},  {8, 12, 17, false},
+    {8, 10, 15, false}, {8, 8, 14, false}, {8, 6, 13, false}, {7, 4, 12, false},
+    {7, 2, 11, false},  {7, 0, 10, false}, {5, 0, 9, false},  {4, 0, 8, false},
 };
 
 /*
