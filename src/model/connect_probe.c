@@ -14,7 +14,8 @@
 bool connect_probe_is_due(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	return node_answers(n) && node_is_master_of(m, n, model_group(m, n->group_id)) &&
-	       n->info.connections_received != FACT_UNKNOWN && !clients_near_maxclients(&n->info) &&
+	       n->info.connections_received != FACT_UNKNOWN &&
+	       !clients_near_maxclients(n, &n->info) &&
 	       (n->knocks.failed > 0 || now_ms - n->knocks.connected_ms >= QUIET_MS);
 }
 
@@ -32,7 +33,7 @@ static void record_connection(struct model *m, struct node *n)
 
 void connect_probe_observe_info(struct model *m, struct node *n, const struct info_facts *f)
 {
-	if (n->info_at_ms == 0 || f->role != ROLE_MASTER || clients_near_maxclients(f) ||
+	if (n->info_at_ms == 0 || f->role != ROLE_MASTER || clients_near_maxclients(n, f) ||
 	    f->connections_received != n->info.connections_received ||
 	    f->rejected_connections != n->info.rejected_connections) {
 		record_connection(m, n);

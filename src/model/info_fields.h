@@ -20,6 +20,7 @@
 	X(COUNT, channels, "pubsub_channels")                                                      \
 	X(COUNT, patterns, "pubsub_patterns")                                                      \
 	X(COUNT, maxclients, "maxclients")                                                         \
+	X(COUNT, priority_clients, "connected_priority_clients") /* Valkey 9.2+ */                 \
 	X(COUNT, rejected_connections, "rejected_connections")                                     \
 	X(COUNT, error_replies, "total_error_replies") /* 6.2+; Sentinels have it too */           \
 	X(COUNT, closed_for_output, "client_output_buffer_limit_disconnections") /* 7.4+ */        \

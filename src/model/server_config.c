@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "model/address.h"
+#include "model/clients/client_errors.h"
 #include "model/load/fsync_waits.h"
 #include "model/load/load_history.h"
 #include "model/store.h"
@@ -213,6 +214,9 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	case CONFIG_PROTECTED:
 	case CONFIG_LOOPBACK:
 		return n->link.open;
+	case CONFIG_RESERVED:
+	case CONFIG_SUBNETS:
+		return n->info.priority_clients != FACT_UNKNOWN;
 	case CONFIG_NO_HUGE_PAGES:
 		return true;
 	case CONFIG_FULL_COVERAGE:
@@ -301,6 +305,17 @@ static bool may_redirect_nowhere(const struct model *m, const struct node *n)
 	       d->groups[(size_t)(model_now_ms(m) / 1000) % d->group_count]->id == n->group_id;
 }
 
+#define REFUSAL_RECENT_MS 5000
+
+/* The reserve of connections may just have been set, or an operator may be lowering it. */
+static bool reserve_may_refuse(const struct model *m, const struct node *n)
+{
+	int64_t refused_ms = n->denials.turned_away_ms;
+
+	return (refused_ms != 0 && model_now_ms(m) - refused_ms < REFUSAL_RECENT_MS) ||
+	       (clients_unused_reserve(n, &n->info) > 0 && clients_near_maxclients(n, &n->info));
+}
+
 static bool is_urgent(const struct model *m, const struct node *n, enum server_config c)
 {
 	switch (c) {
@@ -310,6 +325,9 @@ static bool is_urgent(const struct model *m, const struct node *n, enum server_c
 		return n->config[c] == 0;
 	case CONFIG_BUFFER_HARD:
 		return full_resync_overflowed_at(m, n);
+	case CONFIG_RESERVED:
+	case CONFIG_SUBNETS:
+		return reserve_may_refuse(m, n);
 	case CONFIG_ENDPOINTS:
 		return may_redirect_nowhere(m, n);
 	case CONFIG_MIN_REPLICAS:

@@ -49,7 +49,9 @@
 	X(CONFIG_FSYNC_ALWAYS, "appendfsync", "", 0)                  /* 1: always */              \
 	X(CONFIG_ENDPOINTS, "cluster-preferred-endpoint-type", "", 0) /* 1: host names; 7.0+ */    \
 	X(CONFIG_READ_ONLY, "replica-read-only", "", 1)                                            \
-	X(CONFIG_PRIORITY, "replica-priority", "", 100) /* a master's INFO lacks it */
+	X(CONFIG_RESERVED, "maxclients-reserved", "", 0) /* Valkey 9.2 */                          \
+	X(CONFIG_SUBNETS, "priority-subnets", "", 0)     /* 1: any; Valkey 9.2 */                  \
+	X(CONFIG_PRIORITY, "replica-priority", "", 100)  /* a master's INFO lacks it */
 
 #define X(id, name, part, standard) id,
 enum server_config { SERVER_CONFIG(X) CONFIG_COUNT };

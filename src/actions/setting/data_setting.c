@@ -13,16 +13,20 @@
 #define MB (1024 * KB)
 #define GB (1024 * MB)
 
-static void memory_usage(const struct info_facts *f, int64_t *used, int64_t *limit)
+static void memory_usage(const struct node *n, int64_t *used, int64_t *limit)
 {
+	const struct info_facts *f = &n->info;
+
 	*used = maxmemory_counted_bytes(f);
 	*limit = f->maxmemory_bytes;
 }
 
-static void client_usage(const struct info_facts *f, int64_t *used, int64_t *limit)
+static void client_usage(const struct node *n, int64_t *used, int64_t *limit)
 {
-	*used =
-	    f->connected_clients == FACT_UNKNOWN ? FACT_UNKNOWN : clients_counted_for_maxclients(f);
+	const struct info_facts *f = &n->info;
+
+	*used = f->connected_clients == FACT_UNKNOWN ? FACT_UNKNOWN
+						     : clients_counted_for_maxclients(n, f);
 	*limit = f->maxclients;
 }
 

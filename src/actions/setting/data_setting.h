@@ -23,7 +23,7 @@ struct data_setting {
 	bool needs_cluster;    /* is_per_server: it has an effect only there, or only elsewhere */
 	const char *effect_of_fall; /* on clients; NULL: none */
 	/* For a limit that INFO reports with its use; both may be FACT_UNKNOWN. NULL: it has none. */
-	void (*usage)(const struct info_facts *f, int64_t *used, int64_t *limit);
+	void (*usage)(const struct node *n, int64_t *used, int64_t *limit);
 };
 
 /* Both return NULL if there is no such setting. */

@@ -147,7 +147,7 @@ static bool falls_below_use(const struct data_setting *s, const struct model *m,
 
 	if (!s->usage || wanted == 0)
 		return false;
-	s->usage(&n->info, &used, &limit);
+	s->usage(n, &used, &limit);
 	if (limit > 0 && wanted >= limit)
 		return false;
 	if (used == FACT_UNKNOWN)

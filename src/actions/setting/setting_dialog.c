@@ -80,7 +80,7 @@ static void append_use(const struct action *a, const struct node *n, char *out, 
 	int64_t used = FACT_UNKNOWN, limit;
 
 	if (n && p->setting->usage)
-		p->setting->usage(&n->info, &used, &limit);
+		p->setting->usage(n, &used, &limit);
 	if (used != FACT_UNKNOWN)
 		text_append(out, size, "  (uses %s)",
 			    setting_amount_text(p->setting, used, amount));
@@ -235,7 +235,7 @@ static void warn_of_use(struct action *a, const struct model *m)
 
 		if (!n || setting_may_fall_below_use(p->setting, n))
 			continue;
-		p->setting->usage(&n->info, &used, &limit);
+		p->setting->usage(n, &used, &limit);
 		if (used >= wanted) {
 			WARN(a, "too low", "%s already uses all of it", NAME_OF(m, n->id));
 			return;

@@ -64,7 +64,7 @@ static void find_connections(const struct search *s)
 	if (crowded_ms == 0 || s->now_ms - crowded_ms > CROWDED_MS || f->maxclients <= 0 ||
 	    f->connected_clients == FACT_UNKNOWN)
 		return;
-	int64_t count = clients_counted_for_maxclients(f);
+	int64_t count = clients_counted_for_maxclients(s->n, f);
 
 	if ((double)count * 100 >= (double)f->maxclients * CROWDED_PERCENT)
 		add(s, SERVER_FACT_CONNECTIONS, SERVER_FACT_CURRENT, count);

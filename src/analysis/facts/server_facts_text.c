@@ -67,8 +67,10 @@ char *server_fact_text(const struct format_ctx *s, const struct server_fact *f,
 	if (f->time == SERVER_FACT_UNDATED)
 		write_undated(f, out);
 	else if (f->kind == SERVER_FACT_CONNECTIONS)
-		WRITE("has %" PRId64 " of %" PRId64 " connections", f->count,
-		      f->node->info.maxclients);
+		WRITE("has %" PRId64 " of %" PRId64 " connections%s", f->count,
+		      f->node->info.maxclients,
+		      clients_unused_reserve(f->node, &f->node->info) > 0 ? " taken or reserved"
+									  : "");
 	else if (f->kind == SERVER_FACT_REFUSED)
 		WRITE("refused %s connection%s %s%s ago", units_count(f->count, count),
 		      plural(f->count), f->node->pressure.refused.polls.count > 1 ? "until " : "",

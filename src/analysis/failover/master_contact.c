@@ -115,7 +115,11 @@ bool master_lacks_connections(const struct node *master)
 	const struct info_facts *f = &master->info;
 	int64_t needed = SWITCHOVER_CONNECTIONS + (int64_t)f->replica_count;
 
-	return f->maxclients > 0 && clients_counted_for_maxclients(f) > f->maxclients - needed;
+	/* If any client has priority, redoubt may be that client. */
+	if (f->priority_clients > 0)
+		needed -= clients_unused_reserve(master, f);
+	return f->maxclients > 0 &&
+	       clients_counted_for_maxclients(master, f) > f->maxclients - needed;
 }
 
 static void find_lost_ack(void *owner, const struct reach_edge *edge)

@@ -280,21 +280,30 @@ static bool writes_paused(const struct node *n, bool has_sentinels, struct avail
 	return true;
 }
 
+/* Without CONFIG GET, only the refusals show that the rest of maxclients is reserved. */
+static bool at_unread_reserve(const struct node *n, struct availability *s)
+{
+	return n->config[CONFIG_RESERVED] == FACT_UNKNOWN && n->info.priority_clients > 0 &&
+	       is_recent(n, n->denials.turned_away_ms) && !clients_refused_by_protected_mode(n) &&
+	       refuse_for(s, DENIED_FULL, "full: maxclients reached, less any maxclients-reserved");
+}
+
 /* At maxclients, only new connections are refused (networking.c:acceptCommonHandler). */
 static bool at_maxclients(const struct node *n, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
 	int64_t limit = f->maxclients;
-	if (!clients_near_maxclients(f))
-		return false;
+	if (!clients_near_maxclients(n, f))
+		return at_unread_reserve(n, s);
 	/* The count may dip below maxclients between refusals, so recent refusals count too. */
 	bool refuses = is_recent(n, n->denials.turned_away_ms);
-	if (!refuses && clients_counted_for_maxclients(f) < limit)
+	if (!refuses && clients_counted_for_maxclients(n, f) < limit)
 		return false;
 	refuse(s, DENIED_FULL);
 	if (!refuses)
 		s->state = AVAILABILITY_DEGRADED;
-	REASON(s, "full: all %lld connections of maxclients are taken", (long long)limit);
+	REASON(s, "full: all %lld connections of maxclients are taken%s", (long long)limit,
+	       clients_unused_reserve(n, f) > 0 ? " or reserved" : "");
 	return true;
 }
 

@@ -82,6 +82,7 @@ static int64_t read_value(enum server_config c, struct span value)
 		return value.len > 0 &&
 		       (memchr(value.at, 'K', value.len) || memchr(value.at, 'E', value.len));
 	case CONFIG_SAVES:
+	case CONFIG_SUBNETS:
 		return value.len > 0;
 	case CONFIG_LOOPBACK:
 		return classify_bind(value);

@@ -149,21 +149,30 @@ bool client_errors_need_second_poll(const struct node *n)
 	       (is_misdirected || lacks_objects || denies_access || drops_clients);
 }
 
-int64_t clients_counted_for_maxclients(const struct info_facts *f)
+int64_t clients_unused_reserve(const struct node *n, const struct info_facts *f)
 {
-	return f->connected_clients + (f->connected_slaves > 0 ? f->connected_slaves : 0) +
-	       (f->cluster_connections > 0 ? f->cluster_connections : 0);
+	if (n->config[CONFIG_SUBNETS] != 1 || n->config[CONFIG_RESERVED] <= 0 ||
+	    f->priority_clients == FACT_UNKNOWN)
+		return 0;
+	return max_i64(n->config[CONFIG_RESERVED] - f->priority_clients, 0);
 }
 
-bool clients_near_maxclients(const struct info_facts *f)
+int64_t clients_counted_for_maxclients(const struct node *n, const struct info_facts *f)
+{
+	return f->connected_clients + (f->connected_slaves > 0 ? f->connected_slaves : 0) +
+	       (f->cluster_connections > 0 ? f->cluster_connections : 0) +
+	       clients_unused_reserve(n, f);
+}
+
+bool clients_near_maxclients(const struct node *n, const struct info_facts *f)
 {
 	return f->maxclients > 0 && f->connected_clients != FACT_UNKNOWN &&
-	       clients_counted_for_maxclients(f) >= f->maxclients - f->maxclients / 10 - 1;
+	       clients_counted_for_maxclients(n, f) >= f->maxclients - f->maxclients / 10 - 1;
 }
 
 bool clients_refused_by_protected_mode(const struct node *n)
 {
-	return n->link.open && !clients_near_maxclients(&n->info) &&
+	return n->link.open && !clients_near_maxclients(n, &n->info) &&
 	       server_config_of(n, CONFIG_PROTECTED, NULL) != 0;
 }
 
@@ -513,10 +522,11 @@ static int64_t non_client_errors(const struct model *m, const struct node *n,
  * A data node at maxclients is reported separately. READONLY counts only on replicas (on a master
  * it comes from read-only scripts), and ERR only on masters.
  */
-static bool has_other_cause(const struct info_facts *f, enum client_fault fault)
+static bool has_other_cause(const struct node *n, const struct info_facts *f,
+			    enum client_fault fault)
 {
 	if (fault == FAULT_TURNED_AWAY)
-		return f->mode != MODE_SENTINEL && clients_near_maxclients(f);
+		return f->mode != MODE_SENTINEL && clients_near_maxclients(n, f);
 	if (fault == FAULT_WRITES_TO_REPLICA)
 		return f->role != ROLE_REPLICA && f->mode != MODE_CLUSTER;
 	return fault == FAULT_COMMAND_FAILS && f->role != ROLE_MASTER;
@@ -545,7 +555,7 @@ static int64_t new_errors(const struct model *m, const struct node *n, const str
 			    ? counter_increase(counter_of(f, fault), counter_of(&n->info, fault))
 			    : 0;
 
-	if (added == 0 || has_other_cause(f, fault) ||
+	if (added == 0 || has_other_cause(n, f, fault) ||
 	    (fault == FAULT_WRITES_TO_REPLICA && redirects_are_expected(m, n, f)))
 		return 0;
 	added -= non_client_errors(m, n, f, fault);

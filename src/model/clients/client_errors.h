@@ -57,12 +57,17 @@ const struct culprit *culprit_of(const struct node *n, enum client_fault fault);
 void culprit_text(const struct culprit *c, char *out, size_t size);
 
 /*
- * Returns the number of connections that count towards maxclients
- * (networking.c:acceptCommonHandler). f->connected_clients must be known.
+ * Returns how many free connections only clients from priority-subnets can take (Valkey 9.2,
+ * networking.c:hasMaxClientsLimitReached). Here and below, f is n's current or next INFO.
  */
-int64_t clients_counted_for_maxclients(const struct info_facts *f);
+int64_t clients_unused_reserve(const struct node *n, const struct info_facts *f);
+/*
+ * Returns the number of connections that count towards maxclients for an ordinary client
+ * (networking.c:acceptCommonHandler), including that reserve. f->connected_clients must be known.
+ */
+int64_t clients_counted_for_maxclients(const struct node *n, const struct info_facts *f);
 /* True if the server is so close to maxclients that the limit explains rejected connections. */
-bool clients_near_maxclients(const struct info_facts *f);
+bool clients_near_maxclients(const struct node *n, const struct info_facts *f);
 /*
  * True if protected mode explains rejected connections: a server without a password then rejects
  * all remote clients.

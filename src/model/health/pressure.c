@@ -91,6 +91,6 @@ void pressure_observe(struct node *n, const struct info_facts *f, int64_t now_ms
 	forget_if_reset(&p->full_resyncs_before, f->sync_full);
 	forget_if_reset(&p->partial_resyncs_before, f->sync_partial_ok);
 	p->own_errors = 0;
-	if (clients_near_maxclients(f))
+	if (clients_near_maxclients(n, f))
 		p->crowded_ms = now_ms;
 }

@@ -5,6 +5,7 @@
 #include "analysis/status_line/headline.h"
 #include "model/store.h"
 #include "model/node_settings.h"
+#include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/observe.h"
 #include "io/redis/parse.h"
 #include "io/redis/settings.h"
@@ -501,17 +502,17 @@ static void unlisted_command_proves_a_pause_only_by_the_servers_word(void **stat
 	struct world w = standalone_world();
 	(void)state;
 	apply_master_info(&w, BLOCKED(4, 10));
-	describe(&w, "blmovem", "write", "blocking");
+	describe(&w, "newblock", "write", "blocking");
 	describe(&w, "nobodyknows", "", "");
 	describe(&w, "modulewrite", "write", "module");
 	refuse_request(&w, 21001, ASK_COMMAND_INFO, ERROR_NOPERM, "NOPERM no");
-	client_list(&w, CLIENT("b", "blmovem") CLIENT("b", "nobodyknows") CLIENT("b", "modulewrite")
-			    CLIENT("b", "newwrite"));
+	client_list(&w, CLIENT("b", "newblock") CLIENT("b", "nobodyknows")
+			    CLIENT("b", "modulewrite") CLIENT("b", "newwrite"));
 	assert_served(&w);
 	assert_false(needs_client_list(&w));
 	describe(&w, "newwrite", "write", "fast");
 	assert_true(needs_client_list(&w));
-	client_list(&w, CLIENT("b", "blmovem") CLIENT("b", "newwrite"));
+	client_list(&w, CLIENT("b", "newblock") CLIENT("b", "newwrite"));
 	assert_int_not_equal(node_at(&w, 21001)->denials.paused_ms, 0);
 	world_end(&w);
 }
@@ -560,6 +561,37 @@ static void maxclients_refuses_new_clients(void **state)
 	assert_served(&w);
 	apply_master_info(&w, CLIENTS(40, 9)); /* protected mode turns clients away, too */
 	assert_served(&w);
+	world_end(&w);
+}
+
+#define WITH_PRIORITY(clients, rejected)                                                           \
+	CLIENTS(clients, rejected) "connected_priority_clients:1\r\n"
+
+static void reserved_connections_are_not_free(void **state)
+{
+	struct world w = standalone_world();
+	(void)state;
+	apply_master_info(&w, WITH_PRIORITY(60, 0));
+	apply_array_reply(&w, 21001, ASK_CONFIG, "maxclients-reserved,40");
+	assert_int_equal(health(&w).health, HEALTH_OK); /* it needs priority-subnets too */
+	apply_array_reply(&w, 21001, ASK_CONFIG, "priority-subnets,10.0.0.0/8");
+	assert_int_equal(health(&w).health, HEALTH_WARNING);
+	apply_master_info(&w, WITH_PRIORITY(60, 1));
+	assert_refused(&w, DENIED_FULL, "taken or reserved");
+	apply_master_info(&w, WITH_PRIORITY(20, 1));
+	assert_served(&w);
+	world_end(&w);
+}
+
+static void refusals_reveal_an_unread_reserve(void **state)
+{
+	struct world w = standalone_world();
+	(void)state;
+	apply_array_reply(&w, 21001, ASK_CONFIG, "protected-mode,no");
+	apply_master_info(&w, WITH_PRIORITY(60, 0));
+	assert_served(&w);
+	apply_master_info(&w, WITH_PRIORITY(60, 5));
+	assert_refused(&w, DENIED_FULL, "maxclients-reserved");
 	world_end(&w);
 }
 
@@ -739,6 +771,8 @@ int main(void)
 	    cmocka_unit_test(earlier_shutdown_pause_takes_two_polls),
 	    cmocka_unit_test(pause_all_blocks_reads_and_writes),
 	    cmocka_unit_test(maxclients_refuses_new_clients),
+	    cmocka_unit_test(reserved_connections_are_not_free),
+	    cmocka_unit_test(refusals_reveal_an_unread_reserve),
 	    cmocka_unit_test(own_rejected_connection_reveals_maxclients),
 	    cmocka_unit_test(unrelated_errors_are_not_an_outage),
 	    cmocka_unit_test(outage_at_first_poll_has_no_start_time),
