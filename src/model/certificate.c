@@ -1,5 +1,7 @@
 #include "model/certificate.h"
 
+#include <string.h>
+
 #include "model/store.h"
 
 #define WARNING_PERIOD_S (INT64_C(14) * 24 * 3600)
@@ -48,6 +50,13 @@ bool certificate_has_expired(const struct node *n)
 {
 	return certificate_of(n) && n->certificate.verified &&
 	       n->certificate_s >= n->certificate.server.until_s;
+}
+
+bool certificate_lacks_listed_address(const struct node *n)
+{
+	if (endpoint_is_set(&n->dial) && strcmp(n->dial.host, n->addr.host) != 0)
+		return endpoint_is_numeric(&n->addr) && n->certificate.has_no_address;
+	return n->certificate.lacks_host;
 }
 
 bool certificate_is_due(const struct model *m, const struct node *n, int64_t last_ms,

@@ -27,6 +27,8 @@ bool certificate_ends_soon(const struct model *m, const struct certificate_dates
  * server's clients presumably do.
  */
 bool certificate_has_expired(const struct node *n);
+/* True if n's certificate is known not to name the address under which other servers list n. */
+bool certificate_lacks_listed_address(const struct node *n);
 /*
  * True if it is time to check n's certificate with a new TLS handshake. last_ms is the time of the
  * last attempt.

@@ -276,6 +276,8 @@ struct certificate_facts {
 	bool of_issuer; /* that first one is an authority's */
 	bool verified;  /* not with --insecure */
 	bool refused;   /* by us, for another reason than its dates */
+	bool lacks_host;     /* it does not name the host that we asked for, apart from --sni */
+	bool has_no_address; /* it names no IP address at all */
 };
 
 /* INFO commandstats: a command's calls and their time since the server's start. Never its arguments. */

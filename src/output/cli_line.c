@@ -34,8 +34,7 @@ static void add_path(struct argv_list *out, const char *option, const char *path
 	buf_free(&whole);
 }
 
-static void add_tls_options(const struct settings *s, const struct endpoint *at,
-			    struct argv_list *out)
+static void add_tls_options(const struct settings *s, const char *name, struct argv_list *out)
 {
 	argv_add(out, "--tls");
 	if (s->insecure)
@@ -44,7 +43,7 @@ static void add_tls_options(const struct settings *s, const struct endpoint *at,
 	add_path(out, "--cacertdir", s->cacertdir);
 	add_path(out, "--cert", s->cert);
 	add_path(out, "--key", s->key);
-	add_pair(out, "--sni", s->sni || endpoint_is_numeric(at) ? s->sni : at->host);
+	add_pair(out, "--sni", s->sni ? s->sni : name);
 }
 
 void cli_call_add_options(const struct cli_call *call, bool with_address, struct argv_list *out)
@@ -53,7 +52,7 @@ void cli_call_add_options(const struct cli_call *call, bool with_address, struct
 
 	add_pair(out, "--user", call->user);
 	if (call->tls)
-		add_tls_options(call->tls, &call->at, out);
+		add_tls_options(call->tls, call->tls_name, out);
 	if (!with_address)
 		return;
 	text_format(port, sizeof(port), "%u", call->at.port);

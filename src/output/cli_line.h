@@ -15,6 +15,7 @@ struct cli_call {
 	const char *user;           /* NULL: the default user */
 	const struct settings *tls; /* NULL: no TLS */
 	struct endpoint at;
+	const char *tls_name; /* for --sni: the name that redoubt verifies; borrowed, or NULL */
 	bool is_mapped; /* the addresses that servers announce may not be valid on this host */
 	bool needs_password;
 	const char *password; /* borrowed; NULL: the operator must type it */

@@ -136,7 +136,7 @@ static enum reason_section section_of(const struct stop_reason *r)
 	bool is_about_files = r->kind == STOP_OLD_ROLE || r->kind == STOP_OWN_SETTINGS ||
 			      r->kind == STOP_NOTHING_SAVED;
 	bool is_about_versions = r->kind == STOP_VERSION_JUMP || r->kind == STOP_CANNOT_COPY ||
-				 r->kind == STOP_PROTECTED_BUS;
+				 r->kind == STOP_PROTECTED_BUS || r->kind == STOP_CERTIFICATE_NAMES;
 
 	return r->answer == STOP_YES || is_about_files || is_about_versions ? SECTION_PREPARATION
 									    : SECTION_RISKS;

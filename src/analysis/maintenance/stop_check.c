@@ -238,7 +238,7 @@ static void check_node(struct stop_ctx *s, const struct node *n)
 		    "%s is a second master beside %s, and may have writes of its own: "
 		    "demote it first",
 		    addr, endpoint_format(&master->addr, other));
-	else if (!s->is_crash && !n->is_sentinel && !needs_switchover(s->v, n) &&
+	else if (!s->is_crash && !needs_switchover(s->v, n) &&
 		 (n->info_at_ms != 0 || n->group_id != 0))
 		stop_check_server(s, n);
 }

@@ -35,6 +35,7 @@ enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* by incr
 	X(STOP_MIXED_CLUSTER, "redis-and-valkey")                                                  \
 	X(STOP_VERSION_JUMP, "version-jump")                                                       \
 	X(STOP_PROTECTED_BUS, "protected-bus")                                                     \
+	X(STOP_CERTIFICATE_NAMES, "certificate-names")                                             \
 	X(STOP_UNKNOWN_FORMAT, "unknown-format")                                                   \
 	X(STOP_STRANDS, "strands-replica")                                                         \
 	X(STOP_OWN_FILES, "own-files")                                                             \

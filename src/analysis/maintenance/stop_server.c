@@ -22,6 +22,8 @@ static enum stop_kind kind_of(enum upgrade_finding_kind kind)
 		return STOP_STRANDS;
 	case UPGRADE_PROTECTS_BUS:
 		return STOP_PROTECTED_BUS;
+	case UPGRADE_VERIFIES_NAMES:
+		return STOP_CERTIFICATE_NAMES;
 	case UPGRADE_FORMAT_UNKNOWN:
 		return STOP_UNKNOWN_FORMAT;
 	case UPGRADE_SKIPS_7_0:
@@ -113,7 +115,7 @@ void stop_check_server(struct stop_ctx *s, const struct node *n)
 	struct restart_cost cost;
 	char text[RESTART_TEXT_BYTES];
 	check_version(s, n);
-	if (!node_answers(n))
+	if (n->is_sentinel || !node_answers(n))
 		return;
 	check_config(s, n);
 	restart_cost_of(s->m, n, false, &cost);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/certificate.h"
 #include "model/node_settings.h"
 #include "model/replication/rdb_version.h"
 #include "analysis/state/server_state.h"
@@ -59,8 +60,8 @@ static void check_cluster_bus(struct findings *f, const struct node *other)
 		add_finding(f, UPGRADE_SKIPS_7_0, other);
 }
 
-/* Earlier releases that have cluster-bus-port-protected-mode leave it off by default. */
-static bool protects_bus(const struct version *v)
+/* Redis 8.12 turns cluster-bus-port-protected-mode and the Sentinels' tls-verify-hostnames on. */
+static bool has_strict_defaults(const struct version *v)
 {
 	return v->product == PRODUCT_REDIS && version_at_least(v, 8, 12);
 }
@@ -71,9 +72,21 @@ static void check_bus_protection(struct findings *f, const struct node *n)
 	char text[SETTING_VALUE_BYTES];
 	const char *tls = settings_value(n, "tls-cluster", text);
 
-	if (n->info.mode == MODE_CLUSTER && protects_bus(&f->to) && !protects_bus(&own) &&
-	    !(tls && strcmp(tls, "yes") == 0))
+	if (n->info.mode == MODE_CLUSTER && has_strict_defaults(&f->to) &&
+	    !has_strict_defaults(&own) && !(tls && strcmp(tls, "yes") == 0))
 		add_finding(f, UPGRADE_PROTECTS_BUS, n);
+}
+
+static void check_certificates(struct findings *f, const struct model *m,
+			       const struct node *sentinel)
+{
+	const struct version own = version_of(sentinel);
+
+	if (!has_strict_defaults(&f->to) || has_strict_defaults(&own))
+		return;
+	FOR_EACH_NODE(n, m, sentinel->deployment_id)
+		if (n != sentinel && certificate_lacks_listed_address(n))
+			add_finding(f, UPGRADE_VERIFIES_NAMES, n);
 }
 
 /* Warns if the new version may be unable to load the data of n, although no table says so. */
@@ -214,6 +227,8 @@ void upgrade_path_of(const struct model *m, uint32_t deployment_id, const struct
 	FOR_EACH_NODE(n, m, deployment_id) {
 		const struct version own = version_of(n);
 
+		if (n->is_sentinel)
+			check_certificates(&f, m, n);
 		if (!runs_other_version(n, &f.to))
 			continue;
 		check_cluster_bus(&f, n);
@@ -258,29 +273,36 @@ static void check_group(struct findings *f, const struct model *m, const struct 
 	}
 }
 
+static void check_data_node(struct findings *f, const struct model *m, const struct node *n)
+{
+	const struct version own = version_of(n);
+	const struct node *other;
+
+	check_group(f, m, n);
+	for (size_t at = 0; runs_other_version(n, &f->to) &&
+			    (other = model_next_member(m, n->deployment_id, &at));)
+		if (other != n && runs_other_version(other, &f->to))
+			check_cluster_bus(f, other);
+	check_bus_protection(f, n);
+	if (!rdb_can_read_files(&f->to, &own))
+		add_finding(f, UPGRADE_CANNOT_READ_FILES, n);
+	check_unknown_format(f, n);
+	if (ends_rollback(m, n, &f->to))
+		add_finding(f, UPGRADE_ENDS_ROLLBACK, n);
+}
+
 void upgrade_step_of(const struct model *m, const struct node *n, const struct version *wanted,
 		     struct upgrade_path *out)
 {
 	const struct version own = version_of(n);
 	struct findings f = {.to = own};
-	const struct node *other;
 
-	out->count = 0;
 	if (is_wanted(wanted) && !version_matches(&own, wanted))
 		f.to = version_resolve_product(m, n->deployment_id, wanted);
-	if (n->is_sentinel || f.to.major == 0)
-		return;
-	check_group(&f, m, n);
-	for (size_t at = 0;
-	     runs_other_version(n, &f.to) && (other = model_next_member(m, n->deployment_id, &at));)
-		if (other != n && runs_other_version(other, &f.to))
-			check_cluster_bus(&f, other);
-	check_bus_protection(&f, n);
-	if (!rdb_can_read_files(&f.to, &own))
-		add_finding(&f, UPGRADE_CANNOT_READ_FILES, n);
-	check_unknown_format(&f, n);
-	if (ends_rollback(m, n, &f.to))
-		add_finding(&f, UPGRADE_ENDS_ROLLBACK, n);
+	if (n->is_sentinel)
+		check_certificates(&f, m, n);
+	else if (f.to.major != 0)
+		check_data_node(&f, m, n);
 	copy_findings(&f, out);
 }
 
@@ -293,6 +315,7 @@ static const enum health healths[UPGRADE_FINDING_KINDS] = {
     [UPGRADE_SYNCS_ONE_WAY] = HEALTH_OK,          [UPGRADE_SYNCS_BOTH_WAYS] = HEALTH_OK,
     [UPGRADE_NO_RESHARDING] = HEALTH_OK,          [UPGRADE_MAY_SYNC_ONE_WAY] = HEALTH_OK,
     [UPGRADE_PROTECTS_BUS] = HEALTH_WARNING,      [UPGRADE_FORMAT_UNKNOWN] = HEALTH_WARNING,
+    [UPGRADE_VERIFIES_NAMES] = HEALTH_WARNING,
 };
 
 enum health upgrade_finding_health(enum upgrade_finding_kind kind)
@@ -344,9 +367,15 @@ const char *upgrade_finding_text(const struct upgrade_finding *f,
 		break;
 	case UPGRADE_PROTECTS_BUS:
 		FORMAT_OUT(
-		    "%s may not start without tls-cluster: add \"cluster-bus-port-protected-mode "
+		    "%s does not start without tls-cluster: add \"cluster-bus-port-protected-mode "
 		    "no\" along with the upgrade",
 		    to);
+		break;
+	case UPGRADE_VERIFIES_NAMES:
+		FORMAT_OUT("a Sentinel on %s rejects servers whose certificates lack their "
+			   "address, as here: reissue those first, or add \"sentinel "
+			   "tls-verify-hostnames no\" along with the upgrade",
+			   to);
 		break;
 	case UPGRADE_FORMAT_UNKNOWN:
 		FORMAT_OUT("%s may be unable to load the data of %s, whose RDB format redoubt does "

@@ -13,6 +13,7 @@ enum upgrade_finding_kind {
 	UPGRADE_CANNOT_SYNC,   /* the new version cannot load the data of its master */
 	/* Warnings: */
 	UPGRADE_PROTECTS_BUS,      /* the new version does not start with a bus without TLS */
+	UPGRADE_VERIFIES_NAMES,    /* an upgraded Sentinel would reject a server's certificate */
 	UPGRADE_STRANDS_REPLICA,   /* a replica could not load the upgraded master's data */
 	UPGRADE_SKIPS_7_0,         /* a cluster from before 7.0 goes to 7.2 or later */
 	UPGRADE_CANNOT_READ_FILES, /* the new version cannot load the server's own data files */

@@ -27,7 +27,7 @@ static void find_login(const struct app *app, uint32_t profile, const struct nod
 	size_t login = login_at(app, c, n);
 
 	out->needs_password = login != CREDENTIALS_NO_LOGIN || node_rejects_login(n);
-	/* Unlike redoubt, the client does not check the name in a certificate. */
+	/* Unlike redoubt, most clients do not check the name in a certificate. */
 	if (!node_rejects_login(n) && n->link.error != ERROR_TLS)
 		out->password = credentials_password(c, login);
 	const struct own_password *own = network_own_password(app->network, out->password);
@@ -39,6 +39,16 @@ static void find_login(const struct app *app, uint32_t profile, const struct nod
 	}
 	if (strcmp(credentials_user(c, login), "default") != 0)
 		out->user = credentials_user(c, login);
+}
+
+/* From Redis 8.12 on, redis-cli verifies the name after --sni, or else the host that it dials. */
+static const char *tls_name_of(const struct node *n, const struct endpoint *at)
+{
+	const struct endpoint *asked = endpoint_is_set(&n->dial) ? &n->dial : &n->addr;
+
+	if (n->certificate.lacks_host && n->member && n->member->hostname[0])
+		return n->member->hostname;
+	return endpoint_is_numeric(at) && strcmp(at->host, asked->host) == 0 ? NULL : asked->host;
 }
 
 bool cli_call_of(const struct app *app, const struct model *m, const struct node *n,
@@ -61,6 +71,7 @@ bool cli_call_of(const struct app *app, const struct model *m, const struct node
 	find_login(app, profile, n, out);
 	if (out->at.port != 0 && (n->is_sentinel ? p->tls_sentinel : p->tls_data))
 		out->tls = s;
+	out->tls_name = tls_name_of(n, &out->at);
 	return true;
 }
 

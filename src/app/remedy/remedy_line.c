@@ -19,6 +19,7 @@
 #include "app/net/cli_call.h"
 #include "base/shell.h"
 #include "base/text.h"
+#include "model/certificate.h"
 #include "model/node_settings.h"
 
 struct writer {
@@ -65,6 +66,9 @@ static void add_call(struct writer *w, const struct node *n, bool is_for_cluster
 		add_missing(w, "connection");
 		return;
 	}
+	/* --cluster dials every node's address, and would require one name of all certificates. */
+	if (is_for_cluster && !certificate_lacks_listed_address(n))
+		call.tls_name = NULL;
 	buf_addstr(w->out, w->line.secret ? "printf %s \"$p\" | " : "");
 	cli_line_add_call(&w->line, &call, !is_for_cluster);
 	buf_addstr(w->out, w->line.secret ? " -x" : "");

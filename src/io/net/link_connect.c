@@ -76,7 +76,7 @@ void link_continue_handshake(struct link *l)
 	enum stream_status status = stream_handshake(&l->stream);
 
 	if (status == STREAM_OK || status == STREAM_ERROR)
-		l->has_certificate = tls_certificates(&l->stream, &l->certificate);
+		l->has_certificate = tls_certificates(&l->stream, link_identity(l)->host, &l->certificate);
 	switch (status) {
 	case STREAM_OK:
 		ev_io_stop(l->config.loop, &l->writer);

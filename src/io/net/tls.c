@@ -483,26 +483,37 @@ static void note_certificate(struct session *t, bool good, X509_STORE_CTX *store
 	}
 }
 
-bool tls_certificates(const struct stream *s, struct certificate_facts *out)
+static bool has_name(X509 *cert, const char *name)
+{
+	return name[0] && (is_numeric(name) ? X509_check_ip_asc(cert, name, 0) :
+					      X509_check_host(cert, name, 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL)) == 1;
+}
+
+static void note_names(X509 *cert, const char *host, struct certificate_facts *out)
+{
+	char name[HOST_BYTES];
+
+	set_name_asked(name, host);
+	out->lacks_host = !has_name(cert, name);
+	out->has_no_address = !tls_names_include_address(cert);
+}
+
+bool tls_certificates(const struct stream *s, const char *host, struct certificate_facts *out)
 {
 	const struct session *t = s->tls;
-	STACK_OF(X509) *chain;
+	X509 *leaf;
 
 	if (!t)
 		return false;
 	*out = t->seen;
 	out->verified = SSL_get_verify_mode(t->ssl) != SSL_VERIFY_NONE;
 	out->own = dates_of(SSL_get_certificate(t->ssl));
-	chain = out->verified ? NULL : SSL_get_peer_cert_chain(t->ssl);
-	if (chain && sk_X509_num(chain) > 0)
-		out->server = dates_of(sk_X509_value(chain, 0));
+	leaf = sk_X509_value(SSL_get_peer_cert_chain(t->ssl), 0);
+	if (leaf)
+		note_names(leaf, host, out);
+	if (leaf && !out->verified)
+		out->server = dates_of(leaf);
 	return out->refused || out->server.until_s != 0;
-}
-
-static bool has_name(X509 *cert, const char *name)
-{
-	return name[0] && (is_numeric(name) ? X509_check_ip_asc(cert, name, 0) :
-					      X509_check_host(cert, name, 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL)) == 1;
 }
 
 /* OpenSSL wants all names that it is given to be in the certificate; here either will do. */

@@ -49,8 +49,8 @@ void tls_resume(struct stream *s, tls_session *session);
 tls_session *tls_session_of(const struct stream *s);
 void tls_session_free(tls_session *session); /* NULL is legal */
 
-/* After a handshake, also one that failed: when the certificates expire. False: the stream is plain, or the server has shown
- * none. */
-bool tls_certificates(const struct stream *s, struct certificate_facts *out);
+/* After a handshake, also one that failed: when the certificates expire, and whether the server's names `host`. False: the
+ * stream is plain, or the server has shown none. */
+bool tls_certificates(const struct stream *s, const char *host, struct certificate_facts *out);
 
 #endif

@@ -54,6 +54,17 @@ void tls_names_of(X509 *cert, char out[TLS_NAMES_BYTES])
 		text_append(out, TLS_NAMES_BYTES, " and %d more", more);
 }
 
+bool tls_names_include_address(X509 *cert)
+{
+	GENERAL_NAMES *names = X509_get_ext_d2i(cert, NID_subject_alt_name, NULL, NULL);
+	bool found = false;
+
+	for (int i = 0; i < sk_GENERAL_NAME_num(names); i++)
+		found |= sk_GENERAL_NAME_value(names, i)->type == GEN_IPADD;
+	GENERAL_NAMES_free(names);
+	return found;
+}
+
 static bool is_plain_name(const char *name, size_t len)
 {
 	for (size_t i = 0; i < len; i++) {

@@ -3,6 +3,7 @@
 #define NET_TLS_NAMES_H
 
 #include <openssl/x509.h>
+#include <stdbool.h>
 
 #define TLS_NAMES_BYTES 300
 
@@ -10,5 +11,6 @@
 void tls_names_of(X509 *cert, char out[TLS_NAMES_BYTES]);
 /* Writes the first DNS name that is safe to paste into a shell after --sni, or "". */
 void tls_names_suggest(X509 *cert, char *out, size_t size);
+bool tls_names_include_address(X509 *cert);
 
 #endif

@@ -6,7 +6,7 @@
 #include "model/facts.h"
 #include "io/redis/reply.h"
 
-#define CERTIFICATE_NUMBERS 7
+#define CERTIFICATE_NUMBERS 9
 
 struct certificate_reply {
 	struct reply array, numbers[CERTIFICATE_NUMBERS], *list[CERTIFICATE_NUMBERS];

@@ -10,6 +10,7 @@
 #include "analysis/maintenance/upgrade_path.h"
 #include "io/redis/bus_secret.h"
 #include "model/replication/full_resync.h"
+#include "model/store.h"
 
 static struct version parse_version(const char *text)
 {
@@ -56,6 +57,7 @@ static const char *finding_names(const struct world *w, int port, const char *wa
 	    [UPGRADE_SYNCS_ONE_WAY] = "copies-one-way",
 	    [UPGRADE_SYNCS_BOTH_WAYS] = "copies-both-ways",
 	    [UPGRADE_PROTECTS_BUS] = "protects-bus",
+	    [UPGRADE_VERIFIES_NAMES] = "verifies-names",
 	    [UPGRADE_FORMAT_UNKNOWN] = "unknown-format",
 	    [UPGRADE_MAY_SYNC_ONE_WAY] = "may-copy-one-way",
 	    [UPGRADE_NO_RESHARDING] = "no-resharding",
@@ -150,11 +152,13 @@ static void only_going_back_from_an_unknown_release_warns(void **state)
 	(void)state;
 	set_group_version(&w, "8.10.1");
 	assert_string_equal(finding_names(&w, 21002, "8.8"), "cannot-copy cannot-read-files");
+	assert_string_equal(finding_names(&w, 0, "8.12"), "copies-one-way");
+	set_group_version(&w, "8.12.2");
+	assert_string_equal(finding_names(&w, 21002, "8.10"), "cannot-copy cannot-read-files");
 	assert_string_equal(finding_names(&w, 0, "8.14"), "may-copy-one-way");
 	assert_string_equal(finding_names(&w, 21001, "8.14"), "");
 	assert_has(rollback_advice(&w, "8.14"), "unknown");
 	set_group_version(&w, "8.14.1");
-	assert_string_equal(finding_names(&w, 21002, "8.10"), "unknown-format");
 	assert_string_equal(finding_names(&w, 21001, "8.12"), "unknown-format");
 	assert_string_equal(finding_names(&w, 0, "8.12"), "unknown-format");
 	assert_string_equal(finding_names(&w, 21002, NULL), "");
@@ -177,6 +181,29 @@ static void cluster_without_tls_is_warned_of_the_protected_bus(void **state)
 	assert_string_equal(finding_names(&w, 7004, "8.12"), "");
 	set_version(&w, 7005, "8.12.0", 7002);
 	assert_string_equal(finding_names(&w, 7005, "8.14"), "");
+	world_end(&w);
+}
+
+static void sentinel_is_warned_of_certificates_without_the_address(void **state)
+{
+	struct world w = sentinel_world();
+	struct node *replica = node_get(w.m, id_at(&w, 21002));
+
+	(void)state;
+	assert_string_equal(finding_names(&w, 26001, "8.12"), "");
+	replica->certificate.lacks_host = true;
+	assert_string_equal(finding_names(&w, 26001, "8.12"), "verifies-names");
+	assert_has(finding_names(&w, 0, "8.12"), "verifies-names");
+	assert_string_equal(finding_names(&w, 26001, "8.10"), "");
+	assert_string_equal(finding_names(&w, 26001, "valkey 9.2"), "");
+	assert_string_equal(finding_names(&w, 26001, NULL), "");
+	assert_string_equal(finding_names(&w, 21003, "8.12"), "");
+	/* redoubt reaches a target by its name, but the Sentinels dial its address. */
+	replica->dial = (struct endpoint){.host = "db2", .port = 21002};
+	assert_string_equal(finding_names(&w, 26001, "8.12"), "");
+	replica->certificate = (struct certificate_facts){.has_no_address = true};
+	assert_string_equal(finding_names(&w, 26001, "8.12"), "verifies-names");
+	replica->dial = (struct endpoint){0};
 	world_end(&w);
 }
 
@@ -462,6 +489,7 @@ int main(void)
 	    cmocka_unit_test(group_upgrade_reports_sync_and_rollback_limits),
 	    cmocka_unit_test(only_going_back_from_an_unknown_release_warns),
 	    cmocka_unit_test(cluster_without_tls_is_warned_of_the_protected_bus),
+	    cmocka_unit_test(sentinel_is_warned_of_certificates_without_the_address),
 	    cmocka_unit_test(cluster_upgrade_reports_incompatible_versions),
 	    cmocka_unit_test(replica_with_incompatible_rdb_is_reported_stuck),
 	    cmocka_unit_test(skipped_commands_are_reported_until_full_resync),

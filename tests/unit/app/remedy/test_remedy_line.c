@@ -3,6 +3,7 @@
 #include "app/net/cli_call.h"
 #include "base/mem.h"
 #include "tests/unit/helpers/outage_seams.h"
+#include "model/store.h"
 
 static struct rig_process *p;
 
@@ -118,6 +119,25 @@ static void a_line_has_the_tls_setting_of_its_kind_of_server(void **state)
 	rig_end("remedy/tls");
 }
 
+static void the_client_verifies_the_name_that_redoubt_accepted(void **state)
+{
+	struct cli_call call;
+
+	(void)state;
+	rig_start(KIND_CLUSTER);
+	p = rig_dashboard("");
+	rig_pass(2000);
+	struct node *n = node_get(p->app->model, rig_node(p, NEW)->id);
+
+	strcpy(n->member->hostname, "db2.example");
+	assert_true(cli_call_of(p->app, p->app->model, n, &call));
+	assert_null(call.tls_name);
+	n->certificate.lacks_host = true;
+	assert_true(cli_call_of(p->app, p->app->model, n, &call));
+	assert_string_equal(call.tls_name, "db2.example");
+	rig_end(NULL);
+}
+
 static void migrate_logs_in_as_the_user_of_its_target(void **state)
 {
 	struct buf line = BUF_INIT;
@@ -170,6 +190,7 @@ int main(void)
 	    RIG_TEST(each_remedy_has_its_line),
 	    RIG_TEST(a_line_logs_in_as_redoubt_did),
 	    RIG_TEST(a_line_has_the_tls_setting_of_its_kind_of_server),
+	    RIG_TEST(the_client_verifies_the_name_that_redoubt_accepted),
 	    RIG_TEST(migrate_logs_in_as_the_user_of_its_target),
 	    RIG_TEST(a_missing_password_is_an_error_at_the_start),
 	};
