@@ -169,7 +169,7 @@ class SeededTrial(Trial):
             return
         for sentinel in self.deployment.sentinels:  # they would correct a wrong role
             sentinel.process.kill()
-        if re.search(r"^(replicaof|slaveof) \d", master.file.read_text(), re.M):
+        if re.search(r'^(replicaof|slaveof) "?\d', master.file.read_text(), re.M):
             yield f"the master {master.address} would be a replica"
         master.call("CONFIG", "SET", "repl-diskless-sync-delay", 0)
         replicas = [node for node in self.group if node is not master]

@@ -80,7 +80,7 @@ for port in "${S[@]}"; do equal "a Sentinel names the chosen replica" "127.0.0.1
 equal "the old master replicates from it" "slave $CHOSEN" \
 	"$(info_field "$old" replication role) $(info_field "$old" replication master_port)"
 for port in "${DATA[@]}"; do
-	[ "$port" = "$CHOSEN" ] || check "a replica's file names the new master" grep -qx "replicaof 127.0.0.1 $CHOSEN" "$WORK/$port/node.conf"
+	[ "$port" = "$CHOSEN" ] || check "a replica's file names the new master" file_names_master "$WORK/$port/node.conf" 127.0.0.1 "$CHOSEN"
 done
 equal "all settings are restored" "$before" "$(settings)"
 check "in the files too" priorities_are_back

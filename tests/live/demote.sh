@@ -55,7 +55,7 @@ round() {
 	echo "# demoted $TOOK ms after the failover was asked for"
 	check "the sheet counted what is kept" wait_screen 'kept +[0-9.]+ [kM]?B'
 	check "it is verified" action_ends demote verified "127.0.0.1:$old .*127.0.0.1:$(master_port).* keys; .*write"
-	check "its file says so, too" grep -qx "replicaof 127.0.0.1 $(master_port)" "$WORK/$old/node.conf"
+	check "its file says so, too" file_names_master "$WORK/$old/node.conf" 127.0.0.1 "$(master_port)"
 	equal "nobody writes there any more" 0 "$(cli "$old" client list type normal | grep -c 'cmd=set')"
 	count_over
 	check "each client sees one closed connection, and no error" one_closed_connection

@@ -66,7 +66,7 @@ refuses_writes() { inside redis-1 redis-cli -a "$PASSWORD" set key value 2>&1 | 
 wait_check 60 "it comes back and takes no writes" refuses_writes
 equal "so no loss of data is told" false "$(sees "$SET" 'any(.deployments[].alerts[]; .id == "data-loss")')"
 wait_equal 90 "and becomes a replica" "ok: 7 of 7 up" sees "$SET" "$EVERYBODY"
-wait_check 60 "which it is by its file, too" grep -q '^replicaof 172.30.0.1[234] 6379' "$WORK/redis-1/redis.conf"
+wait_check 60 "which it is by its file, too" file_names_master "$WORK/redis-1/redis.conf" '172.30.0.1[234]' 6379
 for name in redis-{1..4} sentinel-{1..3}; do kill_node "$name"; done
 
 # --- a cluster in containers -------------------------------------------------------------------------

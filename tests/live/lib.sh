@@ -346,6 +346,11 @@ bus_conf() {
 	[[ $("$REDIS_SERVER" --port 0 --$option no </dev/null 2>&1) != *"not listen anywhere"* ]] || echo "$option no"
 }
 
+# file_names_master FILE HOST PORT: the file's replicaof matches these patterns. Valkey 9.2 quotes the host.
+file_names_master() {
+	grep -qx "replicaof \"\?$2\"\? $3" "$1"
+}
+
 # last_words DIRECTORY: the end of a server's log and output. An error in the configuration is only in the output.
 last_words() {
 	tail -q -n 5 "$1/node.log" "$1/out" 2>/dev/null

@@ -67,7 +67,7 @@ wait "$first"
 expect_switchover "then the switchover runs" 0 $?
 check "all links are up when it ends" all_linked
 for port in "$candidate" "$other"; do
-	check "a replica's file names the new master" grep -qx "replicaof 127.0.0.1 $master" "$WORK/$port/node.conf"
+	check "a replica's file names the new master" file_names_master "$WORK/$port/node.conf" 127.0.0.1 "$master"
 done
 
 cli "$master" client pause 50000 write >/dev/null

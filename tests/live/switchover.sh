@@ -51,7 +51,7 @@ leave_sheet
 screen_keys 9
 check "the list of failovers has the same wait" wait_screen "${waited:-writes waited in the closing line}\\b"
 wait_check 60 "the Sentinels name it" is_master "$CHOSEN"
-wait_check 60 "the old master would come back as its replica" grep -q "^replicaof 127.0.0.1 $CHOSEN" "$WORK/$old/node.conf"
+wait_check 60 "the old master would come back as its replica" file_names_master "$WORK/$old/node.conf" 127.0.0.1 "$CHOSEN"
 wait_check 60 "every priority is as before" priorities_are_back
 screen_stop
 

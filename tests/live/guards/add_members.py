@@ -29,7 +29,7 @@ class LockedServer(Server):
         return re.search(rf"(?m)^{name}:(.*)\r", self.call("INFO"))[1]
 
     def saved(self):
-        return (self.directory / "conf").read_text().replace("primary", "master")
+        return (self.directory / "conf").read_text().replace("primary", "master").replace('"', "")
 
 
 class Site(scenes.Scene, Operator):
