@@ -429,6 +429,9 @@ void readiness_check_last_failover(struct readiness_ctx *w)
 		READINESS_REASON(w, NULL, PROBLEM_FAILOVER_RUNS);
 		return;
 	}
+	/* The delay between hopeless elections changes nothing. */
+	if (group_cannot_elect(w->m, w->g))
+		return;
 	if (best == NULL || best->facts.failover_timeout_ms == FACT_UNKNOWN || started_ms == 0 ||
 	    started_ms + 2 * best->facts.failover_timeout_ms <= w->now_ms)
 		return;
