@@ -127,8 +127,8 @@ static enum plan_form folded_form(const struct draft *draft)
 static int by_step(const struct draft *a, const struct draft *b)
 {
 	const int keys[] = {COMPARE(row_of(a)->is_hold, row_of(b)->is_hold),
-			    COMPARE(row_of(a)->is_last, row_of(b)->is_last),
 			    COMPARE(a->phase, b->phase),
+			    COMPARE(row_of(a)->is_last, row_of(b)->is_last),
 			    COMPARE(a->depth, b->depth),
 			    COMPARE(restores_failover(b), restores_failover(a)),
 			    COMPARE(folded_form(a), folded_form(b)),

@@ -17,7 +17,7 @@ struct form_row {
 	const char *action; /* the action that can carry it out */
 	bool is_typed;      /* the text names the action's : command */
 	bool is_hold;
-	bool is_last;             /* a last resort: it is listed after all other steps */
+	bool is_last; /* a last resort: it is listed last among the steps that restore writes */
 	enum plan_form overdue;   /* the check that replaces a wait after its deadline */
 	unsigned needs, provides; /* enum gate */
 	const char *text, *brief, *line, *reason, *question;

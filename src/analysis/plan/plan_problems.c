@@ -263,6 +263,8 @@ static bool replaces_master(const struct chain *c)
 		const struct plan_server *server = &c->p->drafts[i]->server;
 		enum plan_kind kind = form_row(server->form)->kind;
 
+		if (c->p->drafts[i]->phase == PLAN_CLEANUP)
+			continue;
 		if (server->group_id == c->g->id && !form_row(server->form)->is_hold &&
 		    (kind == PLAN_PROMOTE || kind == PLAN_CONFIRM || kind == PLAN_REPOINT))
 			return true;

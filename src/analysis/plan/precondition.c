@@ -55,6 +55,26 @@ static bool namesake_may_be_second(const struct model *m, const struct group *g)
 			 !server_acts_as_master(model_node(m, other->master_id)));
 }
 
+static bool may_run(const struct node *n)
+{
+	return node_presence(n) != PRESENCE_REFUSED && answer_of(n) != ANSWER_GONE;
+}
+
+/* A Sentinel that stopped together with the old master still names it, which proves nothing. */
+static bool other_side_may_have_master(const struct model *m, const struct group *g,
+				       const struct node *master)
+{
+	if (!group_has_sides(m, g))
+		return false;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct node *named = group_named(m, g, &g->views[i]);
+
+		if (named != master && (!named || may_run(named)))
+			return true;
+	}
+	return false;
+}
+
 /* True if another server is, may be, or is about to become a master of g's data. */
 static bool second_master_is_in_sight(const struct model *m, const struct group *g,
 				      const struct node *master)
@@ -62,12 +82,11 @@ static bool second_master_is_in_sight(const struct model *m, const struct group 
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 
 	FOR_EACH_COPY(n, m, g)
-		if (n != master && server_last_role(n) == ROLE_MASTER &&
-		    node_presence(n) != PRESENCE_REFUSED && answer_of(n) != ANSWER_GONE)
+		if (n != master && server_last_role(n) == ROLE_MASTER && may_run(n))
 			return true;
 	if (group_second_master(m, g).node || group_relative(m, g, NULL))
 		return true;
-	if (group_has_sides(m, g) || namesake_may_be_second(m, g))
+	if (other_side_may_have_master(m, g, master) || namesake_may_be_second(m, g))
 		return true;
 	return view_is_partial(m, d, g) || master->said_down || group_sdown_count(m, g) > 0 ||
 	       group_failover_running(m, g, model_now_ms(m));

@@ -57,6 +57,40 @@ static void lowering_min_replicas_comes_last_and_with_its_risk(void **state)
 	world_end(&w);
 }
 
+static void restoring_writes_comes_before_a_sentinel(void **state)
+{
+	struct world w = without_replicas();
+
+	(void)state;
+	link_refused(&w, 26003);
+	const struct recovery_plan *plan = plan_in(&w);
+
+	assert_int_equal(plan->step_count, 3);
+	assert_int_equal(plan->steps[0].kind, PLAN_START);
+	assert_int_equal(plan->steps[1].form, STEP_LOWER_MIN_REPLICAS);
+	assert_int_equal(plan->steps[2].form, STEP_START_SENTINEL);
+	world_end(&w);
+}
+
+static void stopped_sentinel_names_no_second_master(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	link_refused(&w, MASTER);
+	link_refused(&w, 26001);
+	info_master(&w, 21002, 5000, REFUSES);
+	tick(&w, 20000);
+	for (int port = 26002; port <= 26003; port++) {
+		masters(&w, port, 21002, 1, 0);
+		replicas(&w, port, MASTER, SFLAG_S_DOWN, 21003, 0);
+	}
+	info_master(&w, 21002, 5000, REFUSES);
+	info_replica(&w, 21003, 21002, 5000);
+	assert_has(printed_plan(&w), LOWER);
+	world_end(&w);
+}
+
 static void min_replicas_stays_beside_a_second_master(void **state)
 {
 	struct world w = without_replicas();
@@ -291,6 +325,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(lowering_min_replicas_comes_last_and_with_its_risk),
+	    cmocka_unit_test(restoring_writes_comes_before_a_sentinel),
+	    cmocka_unit_test(stopped_sentinel_names_no_second_master),
 	    cmocka_unit_test(min_replicas_stays_beside_a_second_master),
 	    cmocka_unit_test(min_replicas_stays_if_a_sentinel_misses_the_master),
 	    cmocka_unit_test(min_replicas_is_not_raised_above_the_healthy_replicas),
