@@ -257,6 +257,14 @@ static bool set_rewrite_config(struct settings *s, const char *value, struct buf
 	return false;
 }
 
+static bool set_compare_acls(struct settings *s, const char *value, struct buf *err)
+{
+	s->has_compare_acls = settings_parse_flag(value, &s->compare_acls);
+	if (!s->has_compare_acls)
+		buf_addstr(err, "must be yes or no");
+	return s->has_compare_acls;
+}
+
 static bool set_failover_manager(struct settings *s, const char *value, struct buf *err)
 {
 	static const char *const negations[] = { "none", "sentinel" };
@@ -330,8 +338,8 @@ static const struct setting_info infos[] = {
 	  "try, require or never: whether CONFIG REWRITE saves new roles and settings" },
 	{ "failover-manager", SETTING_SPECIAL, 0, set_failover_manager,
 	  "name of the tool that manages failovers, such as Pacemaker or keepalived" },
-	{ "compare-acls", SETTING_FLAG, AT(compare_acls), NULL,
-	  "yes: compare ACL rules also when logged in as another user than default" },
+	{ "compare-acls", SETTING_SPECIAL, 0, set_compare_acls,
+	  "yes: compare ACL rules also as another user than default; no: not even for a switchover" },
 	{ "theme", SETTING_TEXT, AT(theme), NULL, "a theme for this deployment" },
 	{ "label", SETTING_LABEL, AT(label), NULL, "a badge at the top, such as PRODUCTION" },
 	{ "log-command", SETTING_COMMAND, AT(log_command), NULL,
@@ -617,6 +625,8 @@ void settings_print(const struct settings *s, struct buf *out)
 	}
 	if (s->failover_manager != NULL)
 		settings_print_text("failover-manager", s->failover_manager, out);
+	if (s->has_compare_acls)
+		buf_addf(out, "compare-acls = %s\n", s->compare_acls ? "yes" : "no");
 	if (s->has_rewrite_config)
 		buf_addf(out, "rewrite-config = %s\n", rewrite_words[s->rewrite_config]);
 	if (s->tls != TLS_USE_NONE)

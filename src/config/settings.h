@@ -57,7 +57,7 @@ struct settings {
 	char *nodes_file;
 	struct target proxy;     /* its address is unset: none */
 	bool read_only;
-	bool compare_acls;
+	bool compare_acls, has_compare_acls;
 	enum rewrite_policy rewrite_config;
 	bool has_rewrite_config; /* otherwise actions/action/config_files.h decides */
 	char *failover_manager;

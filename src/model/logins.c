@@ -82,14 +82,41 @@ static bool may_accept_certificate(const struct node *n)
 	return n->certificate_s != 0 && node_version_from(n, n->info.valkey ? 9 : 8, 0);
 }
 
+/* Without ACL rules, a login is compared with requirepass, or else with the replica's own. */
+static bool is_unlike(const char *login, const struct node *successor)
+{
+	const struct node_settings *s = node_settings_of(successor);
+	const char *rest = login, *own = s->replication_login;
+	char secret[SETTING_VALUE_BYTES], user[SETTING_VALUE_BYTES];
+
+	acl_users_next(&rest, secret);
+	bool is_default = !acl_users_next(&rest, user) || strcmp(user, "default") == 0;
+
+	if (is_default && strcmp(s->required_password, "none") != 0)
+		return !acl_users_contain(s->required_password, secret);
+	return successor->info.role == ROLE_REPLICA && own && strcmp(own, "none") != 0 &&
+	       strcmp(own, login) != 0;
+}
+
+static enum replica_login judge_without_rules(const char *login, const struct node *successor)
+{
+	if (!node_settings_of(successor)->required_password || !is_unlike(login, successor))
+		return REPLICA_LOGIN_PLAUSIBLE;
+	if (strcmp(login, "none") != 0)
+		return REPLICA_LOGIN_UNLIKE;
+	return may_accept_certificate(successor) ? REPLICA_LOGIN_PLAUSIBLE : REPLICA_LOGIN_MISSING;
+}
+
 /* Follows replication.c:syncWithMaster and acl.c:authCommand. */
 static enum replica_login judge_login(const struct node *n, const struct node *successor)
 {
 	const char *login = node_settings_of(n)->replication_login;
 	char secret[SETTING_VALUE_BYTES], user[SETTING_VALUE_BYTES];
 
-	if (!login || n->config_refused != ERROR_NONE || !node_settings_of(successor)->acl_rules)
+	if (!login || n->config_refused != ERROR_NONE)
 		return REPLICA_LOGIN_PLAUSIBLE;
+	if (!node_settings_of(successor)->acl_rules)
+		return judge_without_rules(login, successor);
 	acl_users_next(&login, secret);
 	bool has_user = acl_users_next(&login, user);
 	const char *rules = acl_rules_of(successor, has_user ? user : "default");
@@ -124,6 +151,8 @@ const char *logins_refusal_text(const struct node *n, enum replica_login login,
 		text_format(out, SENTENCE_BYTES, "has no %s", setting);
 	else if (login == REPLICA_LOGIN_WRONG)
 		text_format(out, SENTENCE_BYTES, "has a wrong %s or user", setting);
+	else if (login == REPLICA_LOGIN_UNLIKE)
+		text_format(out, SENTENCE_BYTES, "seems to have a wrong %s", setting);
 	else
 		text_format(out, SENTENCE_BYTES, "has a user that may not replicate");
 	return out;

@@ -25,6 +25,7 @@ enum replica_login {
 	REPLICA_LOGIN_PLAUSIBLE, /* accepted, or unknown */
 	REPLICA_LOGIN_MISSING,   /* it has no masterauth */
 	REPLICA_LOGIN_WRONG,
+	REPLICA_LOGIN_UNLIKE, /* without ACL rules: it differs from requirepass, or from a working one */
 	REPLICA_LOGIN_DENIED, /* its user may not replicate */
 };
 /* Judges whether n could replicate from `successor`. */

@@ -183,6 +183,7 @@ void node_settings_free(struct node_settings *s)
 	free(s->values);
 	free(s->acl_rules);
 	free(s->replication_login);
+	free(s->required_password);
 	free(s->missing_commands);
 	free(s->users);
 	free(s->items);
@@ -251,7 +252,8 @@ static void store_acl(const struct model *m, const struct observation *obs, stru
 	const char *text = obs->answer == ANSWER_OK ? obs->u.acl_rules : "";
 	const char *arg = obs->arg ? obs->arg : "";
 	bool is_login = strcmp(arg, ARG_REPLICATION_LOGIN) == 0;
-	char **stored = is_login ? &s->replication_login : &s->acl_rules;
+	char **rules = arg[0] ? &s->required_password : &s->acl_rules;
+	char **stored = is_login ? &s->replication_login : rules;
 
 	if (strcmp(arg, ARG_ROLE_COMMANDS) == 0) {
 		replace_text(&s->missing_commands, text);
@@ -264,9 +266,11 @@ static void store_acl(const struct model *m, const struct observation *obs, stru
 		s->login_ms = m->now_ms;
 	else
 		s->rules_ms = m->now_ms;
-	/* The login is not read again without the rules. */
-	if (!s->acl_rules)
+	/* Without the rules, nothing keeps these current. */
+	if (!arg[0] && !s->acl_rules) {
 		replace_text(&s->replication_login, "");
+		replace_text(&s->required_password, "");
+	}
 }
 
 /* A refusal deletes what the request had reported before. ACL USERS is sent last, so its reply

@@ -26,6 +26,7 @@
 #define USERS_BYTES         480
 
 #define ARG_REPLICATION_LOGIN "login"    /* CONFIG GET of masteruser and masterauth */
+#define ARG_REQUIRED_PASSWORD "password" /* CONFIG GET requirepass, instead of ACL LIST */
 #define ARG_ROLE_COMMANDS     "commands" /* COMMAND INFO of the commands that change a role */
 
 struct setting {
@@ -53,9 +54,10 @@ struct node_settings {
 	char *values;
 	char *acl_rules;            /* see io/redis/acl_rules.h. Owned; NULL: unknown */
 	char *replication_login;    /* the same */
+	char *required_password;    /* the same; read only where acl_rules cannot be */
 	char *missing_commands;     /* the same; NULL: none, or unknown */
-	int64_t rules_ms, login_ms; /* when acl_rules and replication_login were last read */
-	int64_t logins_changed_ms;  /* when either last had a new value */
+	int64_t rules_ms, login_ms; /* when the rules or password, and the login, were last read */
+	int64_t logins_changed_ms;  /* when any of them last had a new value */
 	/* ACL user names, separated by spaces; "": not reported, or too many. Owned. */
 	char *users;
 	/* `sets` counts CONFIG SET calls, and `user_sets` counts ACL user changes. Each is 0 if the

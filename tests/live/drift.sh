@@ -55,6 +55,23 @@ configured_items() {
 }
 wait_equal 30 "unless compare-acls is set" "$ALL" configured_items
 
+# The old master's masterauth is outdated, so the new one would have no replica, and refuse all writes.
+for port in "$MASTER" "$REPLICA"; do
+	cli "$port" acl setuser operator on ">$PASSWORD" '~*' '&*' +@all
+	cli "$port" config set min-replicas-to-write 1
+done >/dev/null
+cli "$MASTER" config set masterauth outdated-secret >/dev/null
+cli "$MASTER" acl deluser app reports >/dev/null
+switch_over() {
+	redoubt --switchover "$TARGET" --yes --user operator --rewrite-config never --record "$WORK/$1" "$TARGET" >"$WORK/text" 2>&1
+	echo "$? $(grep -c masterauth "$WORK/text")"
+}
+equal "a switchover compares masterauth with the ACL" "9 1" "$(switch_over with-acl)"
+for port in "$MASTER" "$REPLICA"; do cli "$port" acl setuser operator '-acl|list' >/dev/null; done
+equal "or else with requirepass" "9 1" "$(switch_over without-acl)"
+equal "and records neither" 0 "$("$TOOL" "$WORK/without-acl" | grep -acF -e outdated-secret -e "$PASSWORD")"
+for port in "$MASTER" "$REPLICA"; do cli "$port" config set min-replicas-to-write 0 >/dev/null; done
+
 cli "$MASTER" tiny.touch >/dev/null
 wait_check 30 "a skipped command makes the module a problem" once_holds \
 	'.health == "warning" and any(.todo[]; contains("loadmodule"))' "$TARGET"

@@ -515,8 +515,9 @@ static void check_replicas(const struct model *m, const struct group *g, const s
 			    count);
 	if (is_known ? left < wanted : left == 0)
 		report_refused_writes(m, g, out,
-				      refused > 0 ? "let the members log in to it and replicate"
-						  : "start or add replicas",
+				      refused > 0
+					  ? "correct the other members' masterauth, or their user"
+					  : "start or add replicas",
 				      why);
 	else if (!is_known)
 		report_unknown_setting(n, out, "its min-replicas-to-write is being read", why);

@@ -103,6 +103,8 @@ struct action *app_action_open(struct app *app, const struct action_kind *kind,
 		    kind, on, app->model, app_refusal(app, on->deployment_id), clock_mono_ms());
 		app->actions[i] = (struct app_action){.action = a, .open = true};
 		say_link(app, a);
+		if (kind == &action_failover && a->refusal == NULL && app->watch != NULL)
+			watch_read_logins(app->watch, a->on.group_id);
 		if (kind == &action_repair)
 			journal_scan_describe(app->journals, a);
 		app_action_ask(app, a);
@@ -136,6 +138,8 @@ static void watch_dialog(struct app *app, struct action *a)
 	if (a->kind == &action_failover && a->on.is_attended && a->stage == ACTION_NONE &&
 	    app->watch != NULL)
 		watch_want_logins(app->watch, a->on.group_id);
+	if (a->kind == &action_failover && !action_is_over(a) && app->watch != NULL)
+		watch_keep_logins(app->watch, a->on.group_id);
 	action_watch(a, app->model, clock_mono_ms());
 	if ((a->id != id || a->shown.changed_ms != changed_ms) && app->ui != NULL)
 		app->screen->action_changed(app->ui, a);

@@ -56,6 +56,16 @@ static void wait_for_permission(struct run *r, const struct action *a)
 		wait_turn(r->app, w, "waiting for the permission checks");
 }
 
+/* The replies may block the action. */
+static void wait_for_logins(struct run *r, const struct action *a)
+{
+	const struct wait w = wait_begin(0);
+
+	while (!r->app->quitting && watch_awaits_logins(r->app->watch, a->on.group_id))
+		wait_turn(r->app, w, "waiting for the members' masterauth");
+	app_actions_follow(r->app);
+}
+
 /* False if --to names a replica that the action would not promote. */
 static bool promotes_requested_replica(const struct run *r, const struct action *a)
 {
@@ -87,6 +97,7 @@ static int prepare(struct run *r, struct action *a)
 {
 	char text[sizeof(a->sheet.command) + sizeof(a->failover.instead) + 100];
 
+	wait_for_logins(r, a);
 	wait_for_permission(r, a);
 	if (r->app->quitting)
 		return run_stopped(r);

@@ -110,8 +110,9 @@ static void send_failover(struct app *app, const struct drain *d,
 {
 	struct action *a = switchover->action;
 	char why[SENTENCE_BYTES];
-	if (a->may.state == MAY_ASKED) /* the ACL check is still running */
+	if (a->may.state == MAY_ASKED || watch_awaits_logins(app->watch, a->on.group_id))
 		return;
+	action_watch(a, app->model, clock_mono_ms());
 	switchover->worse = a->failover.worse[0] != '\0';
 	a->files_choice = d->files_choice;
 	if (a->sheet.state != SHEET_CONFIRM)

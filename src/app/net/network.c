@@ -264,6 +264,13 @@ static void say_where(const struct settings *s, const char *file, const char *wh
 		buf_addf(err, "--%s", key);
 }
 
+static enum acl_comparison acl_comparison_of(const struct settings *s)
+{
+	if (!s->has_compare_acls)
+		return COMPARE_ACLS_UNSET;
+	return s->compare_acls ? COMPARE_ACLS_YES : COMPARE_ACLS_NO;
+}
+
 static bool add_profile(struct network *n, const struct options *o, const struct settings *s, struct buf *err)
 {
 	struct buf why = BUF_INIT;
@@ -272,7 +279,7 @@ static bool add_profile(struct network *n, const struct options *o, const struct
 	n->settings[n->count++] = s;
 	*p = (struct net_profile){ .credentials = c,
 				   .map = &s->map,
-				   .compares_acls = s->compare_acls,
+				   .acl_comparison = acl_comparison_of(s),
 				   .proxy = { .addr = s->proxy.addr,
 					      .user = s->proxy.user,
 					      .password = s->proxy.password } };

@@ -352,6 +352,9 @@ static bool awaits_servers(const struct preflight_run *run, int64_t now_ms)
 {
 	if (run->urgency == URGENCY_EMERGENCY && now_ms - run->phase_ms > URGENT_MS)
 		return false;
+	if (run->urgency == URGENCY_PLANNED && run->rounds == 0 &&
+	    watch_awaits_logins(run->app->watch, run->action->on.group_id))
+		return true;
 	for (const struct peer *p = run->peers; p < run->peers + run->count; p++)
 		if (p->pending > 0 || (p->link && !p->has_logged_in && !p->has_failed))
 			return true;

@@ -26,12 +26,12 @@ void link_reason_from_reply(char out[REASON_BYTES], const char *what, const stru
 }
 
 /* The asker replaces that password by a number at once. With stars in it, it would seem wrong. */
-static bool is_replication_login(const struct link *l, const struct reply *reply)
+static bool is_compared_password(const struct link *l, const struct reply *reply)
 {
 	const struct request *first = l->ring_count > l->unsent ? &l->ring[l->ring_head] : NULL;
 
 	return first && reply->type == REPLY_ARRAY && first->question == ASK_ACL_RULES &&
-	       strcmp(first->arg, ARG_REPLICATION_LOGIN) == 0;
+	       (strcmp(first->arg, ARG_REPLICATION_LOGIN) == 0 || strcmp(first->arg, ARG_REQUIRED_PASSWORD) == 0);
 }
 
 /* The one place where a server's words come in: from here on no password is in them, however they are cut,
@@ -39,7 +39,7 @@ static bool is_replication_login(const struct link *l, const struct reply *reply
 static void hide_passwords(struct link *l, const struct reply *reply)
 {
 	/* What the reader hands out is its own copy, good until the next one. */
-	if (l->config.credentials && !is_replication_login(l, reply))
+	if (l->config.credentials && !is_compared_password(l, reply))
 		credentials_hide(l->config.credentials, (struct reply *)reply, l->hidden);
 }
 

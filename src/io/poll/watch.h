@@ -18,13 +18,16 @@ struct address_map;
 struct tls_context;
 struct watch;
 
+/* The setting compare-acls. */
+enum acl_comparison { COMPARE_ACLS_UNSET, COMPARE_ACLS_YES, COMPARE_ACLS_NO };
+
 /* How the members of a deployment are reached. Everything is borrowed and outlives the watch. */
 struct net_profile {
 	struct credentials *credentials;
 	const struct tls_context *tls_data, *tls_sentinel; /* NULL: plain */
 	const struct address_map *map;                     /* NULL: none */
 	struct socks_proxy proxy;
-	bool compares_acls;
+	enum acl_comparison acl_comparison;
 };
 
 #define WATCH_BRIEF_FROM_NODES 101
@@ -109,6 +112,12 @@ void watch_want_settings(struct watch *w, uint32_t deployment_id);
 void watch_reread_settings(struct watch *w, uint32_t deployment_id);
 /* Keeps the ACL rules and logins of that group current; to be called while its failover dialog is open. */
 void watch_want_logins(struct watch *w, uint32_t group_id);
+/* Before a switchover: reads them once if the group has min-replicas-to-write, whoever the user is. */
+void watch_read_logins(struct watch *w, uint32_t group_id);
+/* True until those replies have come. */
+bool watch_awaits_logins(const struct watch *w, uint32_t group_id);
+/* The model forgets those replies a few seconds after the last call of this function. */
+void watch_keep_logins(struct watch *w, uint32_t group_id);
 /* Gives our connection to that node a name for CLIENT LIST; "": none. One that names a failover's operator stays. */
 void watch_call_link(struct watch *w, uint32_t node_id, const char *name);
 /* Asks a cluster node for CLUSTER NODES ahead of its turn; the answer counts even if it is unchanged. False: not sent. */

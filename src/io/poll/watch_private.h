@@ -86,6 +86,7 @@ struct entry { /* a node that is watched */
 	bool was_compared;       /* on any connection */
 	bool acl_list_refused, relay_refused;
 	int64_t logins_ms;       /* watch_logins.c sent ACL LIST last */
+	int64_t switchover_until_ms; /* a switchover needs its logins until then; 0: none has read them */
 	bool logins_differ;      /* in its group, at the last reply */
 	bool has_asked_commands; /* on this connection */
 	int64_t sentinel_errors; /* a Sentinel's count of errors at its last ACL LOG */
@@ -289,7 +290,7 @@ void watch_look_for_password(struct entry *e); /* after each INFO */
 /* --- watch_users.c --- */
 
 /* --- watch_logins.c --- */
-void watch_ask_acl_rules(struct entry *e, const struct node *n, const struct deployment *d);
+void watch_ask_acl_rules(struct entry *e, const struct node *n);
 /* Returns ACL LIST without password hashes, in *out; or the reply itself if it is an error. */
 const struct reply *watch_strip_acl_rules(struct entry *e, const char *arg, const struct reply *reply, struct reply *out);
 /* Call after a reply to ASK_ACL_RULES has been applied. */

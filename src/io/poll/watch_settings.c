@@ -175,7 +175,7 @@ static void request_compared(struct entry *e, const struct node *n, int64_t now_
 	    !link_has_pending(e->link, ASK_COMPARED_SETTINGS))
 		request_scope(e, n, ASK_COMPARED_SETTINGS);
 	if (!is_alone)
-		watch_ask_acl_rules(e, n, d);
+		watch_ask_acl_rules(e, n);
 }
 
 /* --- entry points ----------------------------------------------------------------------------- */

@@ -573,6 +573,7 @@ static const struct state_field fields_node_settings[] = {
 	STRING(node_settings, values),
 	STRING(node_settings, acl_rules),
 	STRING(node_settings, replication_login),
+	STRING(node_settings, required_password),
 	STRING(node_settings, missing_commands),
 	TIME(node_settings, rules_ms),
 	TIME(node_settings, login_ms),

@@ -392,6 +392,18 @@ void acl_login_strip(struct buf *out, const struct reply *settings, const char *
 	mem_wipe(name, sizeof(name));
 }
 
+void acl_required_password_strip(struct buf *out, const struct reply *settings,
+				 struct password_numbers *numbers)
+{
+	const struct reply *password = reply_value(settings, "requirepass");
+
+	buf_reset(out);
+	if (password && password->len == 0)
+		buf_addstr(out, "none");
+	else if (password && !add_password(out, "default", password, numbers))
+		buf_reset(out);
+}
+
 /* --- commands that are renamed or disabled ---------------------------------------------------- */
 
 static const char *const command_info[] = {"COMMAND", "INFO",   "REPLICAOF", "SLAVEOF",

@@ -36,6 +36,9 @@ void acl_rules_strip(struct buf *out, const struct reply *reply, struct password
  */
 void acl_login_strip(struct buf *out, const struct reply *settings, const char *known_users,
 		     struct password_numbers *numbers);
+/* Reduces requirepass to "none" or "secret-2", with the numbers of the default user. */
+void acl_required_password_strip(struct buf *out, const struct reply *settings,
+				 struct password_numbers *numbers);
 /* Appends the COMMAND INFO whose reply the next function reduces to the names that the server lacks. */
 void acl_commands_request(struct buf *out);
 void acl_commands_strip(struct buf *out, const struct reply *descriptions);

@@ -120,6 +120,8 @@ void command_append(struct buf *out, enum question q, const char *arg)
 		/* Before 7.0, only a pattern gets both settings. Valkey keeps their names. */
 		if (strcmp(arg, ARG_REPLICATION_LOGIN) == 0)
 			RESP_ADD_COMMAND(out, "CONFIG", "GET", "master*");
+		else if (strcmp(arg, ARG_REQUIRED_PASSWORD) == 0)
+			RESP_ADD_COMMAND(out, "CONFIG", "GET", "requirepass");
 		else
 			acl_commands_request(out);
 		return;

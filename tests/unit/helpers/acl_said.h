@@ -68,4 +68,19 @@ static inline void apply_replication_login(struct world *w, int port, const char
 	buf_free(&text);
 }
 
+static inline void apply_required_password(struct world *w, int port, const char *password)
+{
+	struct reply name = {
+	    .type = REPLY_STRING, .str = "requirepass", .len = strlen("requirepass")};
+	struct reply value = {.type = REPLY_STRING, .str = password, .len = strlen(password)};
+	struct reply *elements[] = {&name, &value};
+	struct buf text = BUF_INIT;
+
+	acl_required_password_strip(
+	    &text, &(struct reply){.type = REPLY_ARRAY, .elements = elements, .element_count = 2},
+	    test_password_numbers());
+	apply_stripped(w, port, ARG_REQUIRED_PASSWORD, buf_str(&text));
+	buf_free(&text);
+}
+
 #endif

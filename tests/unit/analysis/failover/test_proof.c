@@ -753,6 +753,29 @@ static void candidate_must_accept_the_other_replicas(void **state)
 	assert_login(OPEN "user repl on" NEW " -@all +ping", "repl", "new", "may not replicate");
 }
 
+/* The candidate logs in to its master as `user`, with the password "new". */
+static void assert_without_rules(const char *required, const char *user, const char *password,
+				 const char *words)
+{
+	struct world w = listed_world();
+
+	apply_required_password(&w, 21002, required);
+	apply_replication_login(&w, 21002, user, "new");
+	apply_replication_login(&w, 21003, user, password);
+	assert_doubt(&w, CONDITION_WRITES, words);
+}
+
+static void masterauth_is_compared_without_acl_rules(void **state)
+{
+	(void)state;
+	assert_without_rules("new", "", "new", NULL);
+	assert_without_rules("new", "default", "new", NULL);
+	assert_without_rules("new", "", "old", "seems to have a wrong masterauth");
+	assert_without_rules("new", "", "", "has no masterauth");
+	assert_without_rules("old", "repl", "new", NULL);
+	assert_without_rules("", "repl", "old", "seems to have a wrong masterauth");
+}
+
 static void an_unknown_masteruser_is_not_stored(void **state)
 {
 	struct world w = with_login(OPEN, "misplaced", "new");
@@ -990,6 +1013,7 @@ int main(void)
 	    cmocka_unit_test(a_narrower_permission_is_a_doubt),
 	    cmocka_unit_test(roles_count_as_their_rules),
 	    cmocka_unit_test(an_unknown_rule_is_a_doubt_if_it_differs),
+	    cmocka_unit_test(masterauth_is_compared_without_acl_rules),
 	    cmocka_unit_test(a_rotation_between_two_reads_is_no_difference),
 	    cmocka_unit_test(candidate_must_accept_the_other_replicas),
 	    cmocka_unit_test(an_unknown_masteruser_is_not_stored),
