@@ -57,7 +57,7 @@ complete -c redoubt -l dry-run -d 'with --give-back: list what would happen to e
 complete -c redoubt -l save -d 'with --give-back: save the writes to files in the current directory instead'
 complete -c redoubt -l yes -d 'with --switchover, --repair, --drain and --give-back: skip the confirmation; required without a terminal'
 complete -c redoubt -l may-lose-writes -d 'with --switchover and --yes: proceed even if writes can be lost'
-complete -c redoubt -l anyway -d 'with --switchover: accept a replica that would lose keys or refuse writes as master; with --drain too: override fixed roles; with --give-back: include the keys that are not proven'
+complete -c redoubt -l anyway -d 'with --switchover: accept a replica that would lose keys or refuse writes as master; with --drain too: override fixed roles; with --give-back: apply the writes with --yes, although they can undo later commands'
 complete -c redoubt -l serve -d 'run without a screen, and serve http://ADDRESS:PORT/metrics, /snapshot and /healthz; default 127.0.0.1:9379'
 complete -c redoubt -l format -x -a 'text json svg prometheus' -d 'output of --once, --events, --switchover, --drain, --roll, --ok-to-stop, --wait-ready, --lost-writes and --give-back: text or json; of --once also prometheus; of --dump: text or svg; default text'
 complete -c redoubt -l log -r -F -d 'append events and operator actions to FILE'

@@ -109,12 +109,8 @@ libactions_a_SOURCES += \
 	src/actions/inventory/operator_warning.c src/actions/inventory/operator_warning.h
 
 libactions_a_SOURCES += \
-	src/actions/lost_writes/additions.c src/actions/lost_writes/additions.h \
-	src/actions/lost_writes/call_counts.c src/actions/lost_writes/call_counts.h \
 	src/actions/lost_writes/command_words.h \
 	src/actions/lost_writes/db_proof.c src/actions/lost_writes/db_proof.h \
-	src/actions/lost_writes/deletion_tally.c src/actions/lost_writes/deletion_tally.h \
-	src/actions/lost_writes/deletions.c src/actions/lost_writes/deletions.h \
 	src/actions/lost_writes/dump_payload.c src/actions/lost_writes/dump_payload.h \
 	src/actions/lost_writes/effects.c src/actions/lost_writes/effects.h \
 	src/actions/lost_writes/export.c src/actions/lost_writes/export.h \

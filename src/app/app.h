@@ -24,7 +24,6 @@ struct drain;
 struct give_back;
 struct journal_scan;
 struct write_store;
-struct baselines;
 struct control_socket;
 struct peer_poller;
 struct history_loader;
@@ -110,7 +109,6 @@ struct app {
 	struct drain *drain;           /* the last host that was emptied, or is being; NULL none */
 	struct roll_session *rolls;     /* of rolling restarts, a list; NULL none */
 	struct write_store *write_store;         /* of old masters' writes; NULL: none are kept */
-	struct baselines *baselines;             /* of replicas' commandstats; exists with write_store */
 	struct give_back *give_back;   /* those that somebody decides on, or that go back; NULL none */
 	struct control_socket *control_socket;   /* where --give-back and --lost-writes ask; NULL: they cannot */
 	struct control_socket *shared_socket;    /* where other users' dashboards ask a service; NULL: nowhere */

@@ -25,7 +25,6 @@
 #include "app/history/history_load.h"
 #include "app/inventory/inventory_watch.h"
 #include "app/lost_writes/control_socket.h"
-#include "app/lost_writes/baselines.h"
 #include "app/lost_writes/give_back.h"
 #include "app/lost_writes/peer_poller.h"
 #include "app/lost_writes/service_command.h"
@@ -122,7 +121,6 @@ static void start_keeper(struct app *app)
 	if (keeps_writes) {
 		app->write_store = write_store_new(app);
 		app->peer_poller = peer_poller_new(app);
-		app->baselines = baselines_new(app);
 	}
 	app->control_socket = control_socket_new(app, &err);
 	if (app->control_socket == NULL && keeps_writes)
@@ -150,8 +148,6 @@ static void stop_keeper(struct app *app)
 	write_store_print_discarded(app->write_store);
 	write_store_free(app->write_store);
 	app->write_store = NULL;
-	baselines_free(app->baselines);
-	app->baselines = NULL;
 }
 
 /* --- outputs ----------------------------------------------------------------------------------- */
@@ -175,7 +171,6 @@ static void tick_world(struct app *app)
 	role_store_tick(app->role_store);
 	app_rolls_tick(app);
 	write_store_tick(app->write_store);
-	baselines_tick(app->baselines);
 	give_back_tick(app);
 	control_socket_tick(app->control_socket);
 	control_socket_tick(app->shared_socket);

@@ -68,7 +68,6 @@ libapp_a_SOURCES += \
 	src/app/inventory/inventory_watch.c src/app/inventory/inventory_watch.h
 
 libapp_a_SOURCES += \
-	src/app/lost_writes/baselines.c src/app/lost_writes/baselines.h \
 	src/app/lost_writes/conflict_tracker.c src/app/lost_writes/conflict_tracker.h \
 	src/app/lost_writes/control_dialog.c src/app/lost_writes/control_dialog.h \
 	src/app/lost_writes/control_socket.c src/app/lost_writes/control_socket.h \
@@ -82,7 +81,6 @@ libapp_a_SOURCES += \
 	src/app/lost_writes/give_back_probe.c \
 	src/app/lost_writes/give_back_remote.c \
 	src/app/lost_writes/give_back_save.c \
-	src/app/lost_writes/give_back_survey.c \
 	src/app/lost_writes/given_check.c src/app/lost_writes/given_check.h \
 	src/app/lost_writes/keep_permits.c src/app/lost_writes/keep_permits.h \
 	src/app/lost_writes/old_stream.c src/app/lost_writes/old_stream.h \

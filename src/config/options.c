@@ -337,7 +337,7 @@ static const struct option_info options[] = {
 	{ 0, "may-lose-writes", OPTION_FLAG, NULL, false, AT(may_lose_writes), 0, 0, NULL,
 	  "with --switchover and --yes: proceed even if writes can be lost" },
 	{ 0, "anyway", OPTION_FLAG, NULL, false, AT(anyway), 0, 0, NULL,
-	  "with --switchover: accept a replica that would lose keys or refuse writes as master; with --drain too: override fixed roles; with --give-back: include the keys that are not proven" },
+	  "with --switchover: accept a replica that would lose keys or refuse writes as master; with --drain too: override fixed roles; with --give-back: apply the writes with --yes, although they can undo later commands" },
 	{ 0, "serve", OPTION_SPECIAL, "ADDRESS:PORT", true, 0, 0, 0, set_serve,
 	  "run without a screen, and serve http://ADDRESS:PORT/metrics, /snapshot and /healthz; default 127.0.0.1:9379" },
 	{ 0, "format", OPTION_SPECIAL, FORMAT_WORDS, false, 0, 0, 0, set_format,

@@ -150,16 +150,6 @@ static void choose_next_mode(struct ui *ui)
 	prompt_clear(&ui->dialog.typed); /* the confirmation was for another mode */
 }
 
-static void toggle_unproven(struct ui *ui)
-{
-	const struct give_back *g = ui->app->give_back;
-
-	if (g->unproven_keys == 0)
-		return;
-	give_back_include_unproven(ui->app, !g->includes_unproven || g->mode != GIVE_TO_MASTER);
-	prompt_clear(&ui->dialog.typed); /* the confirmation was for other keys */
-}
-
 static bool turn_page(struct ui *ui, uint32_t key)
 {
 	if (close_if_ended(ui))
@@ -176,8 +166,6 @@ static bool handle_key(struct ui *ui, uint32_t key)
 
 	if (asks && key == KEYC_TAB)
 		choose_next_mode(ui);
-	else if (asks && key == (KEYC_CTRL | 'p'))
-		toggle_unproven(ui);
 	else if (asks)
 		return false;
 	else if (key == 's')

@@ -31,7 +31,7 @@ class GiveBack:
 class Redoubt:
     def __init__(self, sandbox, program, pair, label, is_legacy):
         self.sandbox, self.pair, self.label, self.runs = sandbox, pair, label, 0
-        self.includes_unproven = False
+        self.is_legacy = is_legacy
         home = sandbox.directory / label
         home.mkdir(mode=0o700)
         self.environment = {name: value for name, value in os.environ.items() if not name.endswith("_AUTH")}
@@ -68,9 +68,11 @@ class Redoubt:
             events = (self.sandbox.directory / f"{self.label}.events").read_text(errors="replace").splitlines()
             raise SetupError(f"{error}; the {self.label} redoubt reports {self.lost_writes()} after {events[-12:]}")
 
+    def apply(self):
+        return self.give_back("--yes", *["--anyway"] * (not self.is_legacy))
+
     def give_back(self, *options):
         self.runs += 1
         output = f"{self.label}.give-back-{self.runs}"
         command = self.command + ["--give-back", self.pair.name, "--format", "json", *options]
-        command += ["--anyway"] * self.includes_unproven
         return GiveBack(self.sandbox.start(command, output, self.environment), self.sandbox.directory / output)

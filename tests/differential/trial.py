@@ -19,6 +19,7 @@ from topologies import TOPOLOGIES
 MODES = ("quiet", "writes-before", "writes-during", "sigkill", "file",
          "quiet", "keyless", "sigterm", "client-kill", "quiet")
 INTERRUPTIONS = ("sigkill", "sigterm", "client-kill")
+EXIT_REFUSED = 5
 MORE_THAN_EXPIRY_BYTES = 50000
 
 UNLISTED_S = 8  # by then redoubt drops a node that no other lists, unless that node is losing writes
@@ -41,7 +42,7 @@ class Scenario:
         self.keyless = 2 if self.mode == "keyless" else int(self.mode == "file" and sometimes(0.3))
         self.lazy_expiry = sometimes(0.6 if self.base_expiry else 0.3)  # as in a large database
         self.dry_run = sometimes(0.7)  # not always, because its reads make a server notice expired keys
-        self.anyway = sometimes(0.5) and self.mode != "file"  # includes the keys that a deletion may have missed
+        self.plain_yes = sometimes(0.5)  # first a script without --anyway
         self.is_quiet = not self.writes_before and self.mode != "writes-during"
 
     def __str__(self):
@@ -65,8 +66,6 @@ class Trial:
         self.pair = TOPOLOGIES[result.topology](sandbox, options.server)
         labels = ("first", "second") if self.scenario.mode == "sigkill" else ("first",)
         self.redoubts = [Redoubt(sandbox, options.redoubt, self.pair, label, options.legacy) for label in labels]
-        for redoubt in self.redoubts:
-            redoubt.includes_unproven = self.scenario.anyway and not options.legacy
 
     def generator(self, connection, label):
         return Generator(random.Random(f"{label} {self.result.seed}"), connection, self.pair.databases,
@@ -76,15 +75,15 @@ class Trial:
         self.lose_writes()
         if self.scenario.after_expiry:
             self.wait_for_short_ttls()
-        if self.scenario.writes_before and not self.scenario.anyway and not self.options.legacy:
-            self.delete_missing_keys()
+        if self.scenario.plain_yes and not self.options.legacy:
+            self.run_without_anyway()
         worker = self.sandbox.connect(self.pair.new_port)
         worker.send(["BLPOP", *workload.QUEUES, 0])
         prediction = self.dry_run() if self.scenario.dry_run and not self.options.legacy else None
         racer = workload.NewMasterClient(self.pair.new, self.random, sorted(self.oracle.lost - self.oracle.protected))
         run = self.give_back(racer)
         if self.scenario.mode not in ("file", "writes-during"):
-            self.redoubts[-1].give_back("--yes").finish()  # asking again must do no harm
+            self.redoubts[-1].apply().finish()  # asking again must do no harm
         self.wait_for_short_ttls()
         if worker.has_reply():
             self.failures.append(Failure("a worker received a finished job", (0, worker.read()[0])))
@@ -129,11 +128,11 @@ class Trial:
         if self.scenario.overflow:
             client.overflow_backlog()
 
-    def delete_missing_keys(self):
-        """A client deletes keys that only the old master has. They must not appear."""
-        for key in sorted(self.oracle.lost - self.oracle.untouched.keys())[:5]:
-            self.pair.new.pipeline([["SELECT", key[0]], ["DEL", key[1].encode("latin-1")]])
-            self.oracle.protected.add(key)
+    def run_without_anyway(self):
+        run = self.redoubts[0].give_back("--yes").finish()
+        self.expect_no_change("a script without --anyway changes a key")
+        if run.status != EXIT_REFUSED:
+            self.failures.append(Failure("a script without --anyway is not refused", detail=f"status {run.status}"))
 
     def wait_for_short_ttls(self):
         time.sleep(max(0, self.short_ttls_end - time.monotonic()))
@@ -155,7 +154,7 @@ class Trial:
             return self.interrupt_and_resume()
         trigger = self.sandbox.connect(self.pair.new_port)
         trigger.send(["XREAD", "BLOCK", 0, "STREAMS", workload.TRIGGER, 0])
-        run = self.redoubts[0].give_back("--yes")
+        run = self.redoubts[0].apply()
         while self.scenario.mode == "writes-during" and run.is_running() and racer.untried and len(racer.wrote) < 150:
             racer.change_one()
             time.sleep(0.001 if trigger.has_reply() else 0.02)
@@ -178,7 +177,7 @@ class Trial:
         """The server itself pauses writes as soon as the trigger key arrives, so the interruption is never late."""
         new, trigger = self.pair.new, self.sandbox.connect(self.pair.new_port)
         trigger.send(["XREAD", "BLOCK", 0, "STREAMS", workload.TRIGGER, 0], ["CLIENT", "PAUSE", 20000, "WRITE"])
-        first = self.redoubts[0].give_back("--yes")
+        first = self.redoubts[0].apply()
         while first.is_running() and not trigger.has_reply(0.02):
             pass
         if trigger.has_reply():
@@ -213,7 +212,7 @@ class Trial:
         """Ask again, as an operator would, while redoubt is busy or reconnects."""
         redoubt = self.redoubts[-1]
         for _ in range(10):
-            run = redoubt.give_back("--yes").finish()
+            run = redoubt.apply().finish()
             if run.status == 0 or run.listing.left:
                 return run
             state = redoubt.lost_writes()

@@ -134,7 +134,7 @@ def run(spec):
     status = None
     if report["state"] == "complete":
         require("the old master is resynchronized", lambda: not topology.problems(deployment), FAILOVER_TIMEOUT, 1)
-        status, _ = redoubt.run("give-back", "--give-back", deployment.name_of(new), "--yes")
+        status, _ = redoubt.run("give-back", "--give-back", deployment.name_of(new), "--yes", "--anyway")
     return {"state": report["state"], "reason": report["reason"], "kept": report["writes"], "diverged": diverged,
             "lost_bytes": report["lost_bytes"], "at_least": report.get("lost_at_least", False),
             "true_loss": max(0, diverged - report["writes"]) * load.bytes_per_write(),

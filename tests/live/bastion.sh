@@ -126,7 +126,7 @@ for request in give save plan dismiss list; do
 	equal "but cannot $request" =64 "$(ask_shared test-operator "$request"$'\ttext\tmymaster')"
 done
 equal "other users cannot connect" "Permission denied" "$(ask_shared test-stranger known)"
-"${LOGIN[@]}" redoubt --give-back mymaster --yes >/dev/null 2>&1
+"${LOGIN[@]}" redoubt --give-back mymaster --yes --anyway >/dev/null 2>&1
 equal "without sudo, the operator gives nothing back" "5 0" "$? $(cli "$new" exists order)"
 
 operator_runs "$advised"

@@ -51,12 +51,14 @@ name_role NEW-MASTER "$new"
 await_transcript give-back-dialog dialog
 equal "a dry run lists each key" "session changed, stock give-back, order give-back, 8" "$(give_back --dry-run)"
 expect_transcript give-back-dry-run steps_text "$WORK/steps"
-equal "and writes nothing" "100,,newer" "$(values)"
-equal "the changed key is left" "session changed, 8" "$(give_back --yes)"
+equal "a script without --anyway is refused" "session changed, 5" "$(give_back --yes)"
+expect_transcript give-back-choice steps_text "$WORK/steps"
+equal "neither writes anything" "100,,newer" "$(values)"
+equal "the changed key is left" "session changed, 8" "$(give_back --yes --anyway)"
 expect_transcript give-back-steps steps_text "$WORK/steps"
 equal "the others are given back" "99,paid,newer" "$(values)"
 check "with their expiry" [ "$(cli "$new" ttl order)" -gt 0 ]
-give_back --yes >/dev/null
+give_back --yes --anyway >/dev/null
 expect_transcript give-back-refusal steps_text "$WORK/steps"
 equal "and only once" "99,paid,newer" "$(values)"
 finish

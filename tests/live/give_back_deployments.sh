@@ -15,7 +15,7 @@ kept() {
 }
 
 give_back() {
-	redoubt --give-back mymaster --yes "$@" >"$WORK/out"
+	redoubt --give-back mymaster --yes --anyway "$@" >"$WORK/out"
 	echo "$? $(cli "$new" exists order)"
 }
 

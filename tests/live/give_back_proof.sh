@@ -1,5 +1,5 @@
 #!/bin/bash
-# A give-back changes a key only if redoubt has proved that the new master has not, and never leaves a key half-way.
+# A give-back changes a key only if the stream of the new master shows no change of it, and never leaves a key half-way.
 #
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317,SC2016
@@ -62,10 +62,10 @@ equal "a dry run lists every key" "session changed, stock give-back, order give-
 equal "and writes nothing" "$changes" "$(info_field "$new" persistence rdb_changes_since_last_save)"
 
 cli "$new" acl setuser operator -multi >/dev/null
-equal "without MULTI it fails" 6 "$(give_back --yes | sed 's/.* //')"
+equal "without MULTI it fails" 6 "$(give_back --yes --anyway | sed 's/.* //')"
 equal "and changes nothing" ",100,," "$(values session stock order text)"
 cli "$new" acl setuser operator +multi -decr >/dev/null
-equal "keys that may fail half-way are left" "session changed, stock refused, text limit, 8" "$(give_back --yes)"
+equal "keys that may fail half-way are left" "session changed, stock refused, text limit, 8" "$(give_back --yes --anyway)"
 equal "and are untouched" ",100,2," "$(values session stock order text)"
 
 # --- a second failover --------------------------------------------------------------------------------
@@ -76,47 +76,26 @@ wait_for 180 "the servers settle" settled
 check "a switchover follows" redoubt --switchover mymaster --yes "127.0.0.1:${S[0]}"
 wait_for 180 "the servers settle" settled
 cli "$(master_port)" set text newer >/dev/null
-equal "the proof continues at the next master" "session changed, text changed, 8" "$(give_back --yes)"
+equal "the check continues at the next master" "session changed, text changed, 8" "$(give_back --yes --anyway)"
 equal "and nothing is applied twice" ",99,2,newer" "$(values session stock order text)"
 equal "no marker stays behind" 0 "$(cli "$(master_port)" keys 'redoubt:*' | grep -c .)"
 equal "the rest is saved" "session changed, text changed, 8" "$(give_back --save --yes)"
 equal "for review only" 1/1 "$(find "$WORK" -name '*.review.resp' | wc -l)/$(find "$WORK" -name '*.resp' | wc -l)"
 
-# --- deletions that found nothing ---------------------------------------------------------------------
+# --- commands without effect --------------------------------------------------------------------------
 
 wait_for 180 "the servers settle" settled
-printf '%s\n' "hset cart old 1" "hset profile name a" "set replicated 1" "del replicated" | cli "$(master_port)" >/dev/null
-lose "set login 1" "incr stock" "hset cart new 1" "hset profile name b"
-printf '%s\n' "set found 1" "del found" "set brief 1 px 1" | cli "$new" >/dev/null
-wait_equal 10 "a key expires" 0 cli "$new" exists brief
-equal "deletions that found their key, and expiry, leave all keys proven" \
-	"login give-back, stock give-back, cart give-back, profile give-back, 0" "$(give_back --dry-run)"
-cli "$new" eval "return redis.call('unlink', KEYS[1])" 1 login >/dev/null
-equal "a script's deletion that found nothing makes a new key unproven" \
-	"login deletion, stock give-back, cart give-back, profile give-back, 8" "$(give_back --dry-run)"
-cli "$new" hdel cart new >/dev/null
-equal "HDEL does so for a new field" "login deletion, cart deletion, 8" "$(give_back --yes)"
-equal "only what existed is changed" ",100 0 b" "$(values login stock) $(cli "$new" hexists cart new) $(cli "$new" hget profile name)"
-equal "--anyway applies the rest" 0 "$(give_back --yes --anyway)"
-equal "and nothing twice" "1,100 1" "$(values login stock) $(cli "$new" hexists cart new)"
-
-# A write pause holds the deletion until redoubt has made its check and begun its transaction.
-is_held() {
-	cli "$new" client list | grep -q "flags=[a-z]*b.* cmd=$1 "
+cli "$(master_port)" rpush queue job >/dev/null
+lose "set lock token" "rpop queue" "hset unacked 1 job"
+cli "$new" eval "return redis.call('get', KEYS[1]) == 'token' and redis.call('del', KEYS[1])" 1 lock >/dev/null
+cli "$new" hdel absent field >/dev/null
+job_and_lock() {
+	echo "$(cli "$new" llen queue) $(cli "$new" hlen unacked) $(cli "$new" exists lock)"
 }
-if server_has 602; then
-	lose "set logout 1" "incr stock"
-	cli "$new" client pause 20000 write >/dev/null
-	cli "$new" del logout >/dev/null &
-	deletion=$!
-	wait_for 10 "the deletion waits" is_held del
-	give_back --yes >"$WORK/raced" &
-	giving=$!
-	wait_for 10 "the transaction waits" is_held set
-	cli "$new" client unpause >/dev/null
-	wait "$deletion" "$giving"
-	equal "a deletion just before the transaction is reported" "logout deletion, 8" "$(cat "$WORK/raced")"
-fi
+equal "a script without --anyway is refused" 5 "$(give_back --yes)"
+equal "so the job is queued, and the lock stays released" "1 0 0" "$(job_and_lock)"
+equal "--anyway applies all keys" 0 "$(give_back --yes --anyway)"
+equal "so the job has moved" "0 1 1" "$(job_and_lock)"
 
 # --- the new master's stream has a gap ----------------------------------------------------------------
 
@@ -132,7 +111,7 @@ has_reconnected() {
 }
 wait_for 60 "redoubt has reconnected" has_reconnected
 all_nodes acl setuser operator +psync
-equal "without the proof nothing is given back" "account unproven, 5" "$(give_back --yes)"
+equal "without that stream nothing is given back" "account unproven, 5" "$(give_back --yes --anyway)"
 equal "although the key does not exist" 0 "$(cli "$new" exists account)"
 
 # --- the control socket -------------------------------------------------------------------------------

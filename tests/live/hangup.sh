@@ -82,13 +82,7 @@ leave_sheet
 lose_write late live
 lose_write later live
 for key in later late early; do # in the order of the status line
-	if [ "$key" = later ]; then
-		check "the dialog offers $key" open_give_back 1
-	else
-		check "after a further failover, $key is not proven" open_give_back 0
-		screen_keys C-p
-		check "one key includes it" wait_dialog 'can go back +1 write on' 10
-	fi
+	check "the dialog offers $key" open_give_back 1
 	check "and lists it" dialog_has "set $key 1"
 	answer wrong
 	check "a wrong name sends nothing" wait_dialog 'the name does not match' 10
@@ -108,13 +102,12 @@ wait_check 20 "and the exit" logged ' -detached '
 screen_start 120x40 env HISTFILE= bash --norc
 screen_keys "$(printf '%q ' "$REDOUBT" --pass-file "$PASS_FILE" --no-history --interval 0.2 --keep-writes "127.0.0.1:$MASTER" "127.0.0.1:$REPLICA")" Enter
 wait_node "$REPLICA" replica
-sleep 2 # for a sample of the replica's commandstats, which have deletions by now
 lose_write suspended live
 screen_keys C-z
 wait_screen Stopped
 screen_stop
 wait_equal 20 "a suspended dashboard survives a hangup too" detached keepers complete
-check "and gives its write back" redoubt --give-back "127.0.0.1:$MASTER" --yes
+check "and gives its write back" redoubt --give-back "127.0.0.1:$MASTER" --yes --anyway
 
 # The next dashboard can cancel a demotion that is pending in a detached one.
 dashboard --log "$LOG" --no-keep-writes

@@ -41,7 +41,7 @@ is_kept() {
 }
 
 give_back() {
-	redoubt --give-back mymaster --yes "$@" "127.0.0.1:${S[0]}" | tee "$WORK/given"
+	redoubt --give-back mymaster --yes --anyway "127.0.0.1:${S[0]}" | tee "$WORK/given"
 	return "${PIPESTATUS[0]}"
 }
 
@@ -220,11 +220,11 @@ XDG_RUNTIME_DIR=$WORK/run2 wait_for 60 "the other has all writes" has_kept 10100
 allow_demotion
 wait_equal 60 "killed: both have kept the writes" complete kept state
 XDG_RUNTIME_DIR=$WORK/run2 wait_equal 60 "the other one as well" complete kept state
-# The new master pauses its writers after the transaction that ends this client's wait. Its pop makes the list unproven.
+# The new master pauses its writers after the transaction that ends this client's wait.
 printf 'BLPOP first-transaction 50\r\nCLIENT PAUSE 30000 WRITE\r\n' | pipe_to "$new" >/dev/null &
 pauser=$!
 wait_for 30 "a client waits" eval '[ "$(info_field "$new" clients blocked_clients)" -gt 0 ]'
-give_back --anyway >/dev/null &
+give_back >/dev/null &
 wait "$pauser"
 signal_child KILL "$first"
 wait $!
@@ -233,7 +233,7 @@ cli "$new" client unpause >/dev/null
 some=$(counted)
 check "it was in the middle: $some of 100000" eval '[ "$some" -gt 0 ] && [ "$some" -lt 100000 ]'
 equal "no counter is half-way" 0 $((some % 100))
-XDG_RUNTIME_DIR=$WORK/run2 check "the other one gives the rest" give_back --anyway
+XDG_RUNTIME_DIR=$WORK/run2 check "the other one gives the rest" give_back
 equal "none is lost, and none came twice" 100000 "$(counted)"
 XDG_RUNTIME_DIR=$WORK/run2 stop_redoubt
 

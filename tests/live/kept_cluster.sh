@@ -103,7 +103,7 @@ wait_equal 60 "they are kept while nobody can reach it" "growing $accepted" stat
 heal
 wait_equal 90 "they are complete when it is a replica" "complete $accepted" state
 equal "the new master has none of them" 100 "$before"
-check "they are given back" redoubt --give-back "$THERE:$M" --yes
+check "they are given back" redoubt --give-back "$THERE:$M" --yes --anyway
 equal "nothing that was accepted is lost" $((100 + accepted)) "$(cli "$R" --raw eval '
 	local there = 0
 	for i = 1, 2000 do there = there + redis.call("EXISTS", KEYS[1] .. ":" .. i) end

@@ -78,7 +78,7 @@ give_back() {
 	sleep 2 # for an INFO after the last write
 	demote
 	wait_check 30 "the writes are complete" eval '[ "$(report .state)" = complete ]'
-	redoubt --give-back "127.0.0.1:$NEW" --yes >"$WORK/given" 2>&1
+	redoubt --give-back "127.0.0.1:$NEW" --yes --anyway >"$WORK/given" 2>&1
 }
 
 # --- a master that hangs during the failover -------------------------------------------------------------

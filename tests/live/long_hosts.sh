@@ -78,7 +78,7 @@ cli "$PORT_B" replicaof "$A" "$PORT_A" >/dev/null
 wait_equal 60 "until its demotion" complete lost_writes state
 check "--lost-writes" prints_whole --lost-writes
 check "the snapshot" whole_addresses < <(watcher_json)
-check "--give-back" prints_whole --give-back mymaster --yes
+check "--give-back" prints_whole --give-back mymaster --yes --anyway
 equal "which restored the key" 99 "$(cli "$PORT_A" get stock)"
 check "the log" whole_addresses <"$LOG"
 finish

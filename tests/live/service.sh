@@ -45,6 +45,6 @@ wait_equal 60 "it keeps the old master's write" 1 kept writes
 cli "$old" replicaof 127.0.0.1 "$new" >/dev/null
 wait_equal 60 "until the demotion" complete kept state
 wait_check 60 "it raises the alert" raises_alert
-check "--give-back succeeds" "${WITHOUT_HOME[@]}" --give-back mymaster --yes
+check "--give-back succeeds" "${WITHOUT_HOME[@]}" --give-back mymaster --yes --anyway
 equal "the new master has the write" paid "$(cli "$new" get order)"
 finish

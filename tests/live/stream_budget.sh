@@ -63,7 +63,7 @@ equal "only two have ever connected" 2 "$(grep -o 'redoubt_tail_[0-9a-z]*' "$WOR
 equal "each logs why its stream started" 2 "$(count_logged "\+stream .*$OLD.*(promoted|replaced)")"
 wait_equal 10 "and that it ended" 2 count_logged " -stream .*$OLD"
 KEEPER=$(user_with complete)
-as "$(user_with elsewhere)" redoubt --give-back "127.0.0.1:$OLD" --yes >"$WORK/out" 2>&1
+as "$(user_with elsewhere)" redoubt --give-back "127.0.0.1:$OLD" --yes --anyway >"$WORK/out" 2>&1
 check "the others name the keeper and the command" grep -q "service of .* on .* keeps them: run redoubt --give-back" "$WORK/out"
 # On a busy machine, another redoubt can take the free slot.
 wait_equal 30 "each keeper watches the new master's writes" 2 streams "$OLD" "$NEW" "$OTHER"
@@ -72,7 +72,7 @@ signal_child STOP "${PID_OF[$KEEPER]}"
 wait_equal 30 "a frozen redoubt has no stream" 1 streams_of "$READERS" "$OLD" "$NEW" "$OTHER"
 signal_child CONT "${PID_OF[$KEEPER]}"
 wait_equal 30 "until it continues" 2 streams "$OLD" "$NEW" "$OTHER"
-check "the keeper gives it back" as "$KEEPER" redoubt --give-back "127.0.0.1:$OLD" --yes
+check "the keeper gives it back" as "$KEEPER" redoubt --give-back "127.0.0.1:$OLD" --yes --anyway
 equal "once" 1 "$(cli "$NEW" llen first)"
 wait_equal 30 "the second keeper notices, and all streams end" 0 streams "$OLD" "$NEW" "$OTHER"
 wait_equal 60 "as do all warnings" "given-back given-back none none" states

@@ -46,7 +46,7 @@ wait_equal 20 "the operator's, although the viewer polls faster" growing state_a
 wait_check 20 "the viewer names it" shows viewer 'kept by another redoubt .the dashboard of'
 cli "$OLD" replicaof 127.0.0.1 "$NEW" >/dev/null
 wait_equal 20 "the write is kept" complete state_at operator
-check "and given back" as operator redoubt --give-back "127.0.0.1:$OLD" --yes
+check "and given back" as operator redoubt --give-back "127.0.0.1:$OLD" --yes --anyway
 equal "once" 1 "$(cli "$NEW" llen lost)"
 
 wait_for 60 "the old master is linked" is_linked "$OLD"

@@ -145,7 +145,6 @@ UNIT_TESTS += \
 	tests/unit/app/lost_writes/test_early_reading \
 	tests/unit/app/lost_writes/test_keep_permits \
 	tests/unit/app/lost_writes/test_keeping \
-	tests/unit/actions/lost_writes/test_deletions \
 	tests/unit/actions/lost_writes/test_key_changes \
 	tests/unit/actions/lost_writes/test_key_rules \
 	tests/unit/model/lost_writes/test_lost_writes \

@@ -29,10 +29,8 @@ struct key_changes {
 	bool is_narrow, all_changed, has_unknown_db;
 	uint8_t *flushed; /* bitmap of flushed databases; NULL if none was flushed */
 	size_t known_writes, give_backs;
-	struct deletion_tally *deletions;
 	/* State of the replication stream parser. */
 	struct reply_reader *reader;
-	int64_t position; /* bytes of all complete commands */
 	int db;
 	bool in_transaction, is_give_back;
 	struct command_arg *args;
@@ -149,11 +147,6 @@ size_t key_changes_give_backs(const struct key_changes *c)
 	return c->give_backs;
 }
 
-const struct deletion_tally *key_changes_deletions(const struct key_changes *c)
-{
-	return c->deletions;
-}
-
 size_t key_changes_known_writes(const struct key_changes *c)
 {
 	return c->known_writes;
@@ -182,7 +175,6 @@ static void record_write(struct key_changes *c, const struct buffered_write *w)
 
 	if (arg_is(&w->argv[0], "DEL") || arg_is(&w->argv[0], "UNLINK"))
 		flags |= DELETED;
-	deletion_tally_add(c->deletions, w, c->position, c->is_give_back && !names_marker(c, w));
 	footprint_find(f, c->rules, w);
 	c->all_changed |= f->kind == FOOTPRINT_EVERYTHING;
 	for (size_t i = 0; i < f->count; i++)
@@ -213,14 +205,6 @@ static bool is_control_command(const struct command_arg *name)
 	       arg_is(name, "SPUBLISH");
 }
 
-/* Returns the length of a RESP header such as "$12\r\n". */
-static int64_t header_bytes(size_t number)
-{
-	char digits[NUMBER_BYTES];
-
-	return (int64_t)number_format(digits, number) + 3;
-}
-
 static bool read_command(struct key_changes *c, const struct reply *r)
 {
 	struct buffered_write w = {.db = c->db, .argc = r->element_count};
@@ -233,9 +217,7 @@ static bool read_command(struct key_changes *c, const struct reply *r)
 		if (r->elements[i]->type != REPLY_STRING)
 			return false;
 		c->args[i] = (struct command_arg){r->elements[i]->str, r->elements[i]->len};
-		c->position += header_bytes(c->args[i].len) + (int64_t)c->args[i].len + 2;
 	}
-	c->position += header_bytes(w.argc);
 	w.argv = c->args;
 	if (arg_is(&w.argv[0], "SELECT")) {
 		if (w.argc != 2 ||
@@ -292,7 +274,6 @@ struct key_changes *key_changes_new(const struct key_rules *rules, const char *m
 	c->rules = rules;
 	c->marker = mem_strdup(marker);
 	c->known_writes = SIZE_MAX;
-	c->deletions = deletion_tally_new(rules);
 	for (size_t i = 0; i < SHARDS; i++)
 		grow(c, &c->shards[i]);
 	key_hash_seed(c->seed);
@@ -305,7 +286,6 @@ void key_changes_free(struct key_changes *c)
 	if (!c)
 		return;
 	reader_free(c->reader);
-	deletion_tally_free(c->deletions);
 	footprint_done(&c->footprint);
 	free(c->args);
 	free(c->flushed);

@@ -7,7 +7,6 @@
 #ifndef LOST_WRITES_KEY_CHANGES_H
 #define LOST_WRITES_KEY_CHANGES_H
 
-#include "actions/lost_writes/deletion_tally.h"
 #include "actions/lost_writes/footprint.h"
 
 /* Number of changed keys at which the index counts as full. The caller should then restrict the
@@ -47,8 +46,6 @@ enum key_change key_changes_of(const struct key_changes *c, const struct key_ref
 size_t key_changes_known_writes(const struct key_changes *c);
 /* Returns the number of give-back transactions in the stream. */
 size_t key_changes_give_backs(const struct key_changes *c);
-/* Returns the deletions in the bytes that were fed. Invalid after key_changes_rewind. */
-const struct deletion_tally *key_changes_deletions(const struct key_changes *c);
 
 bool key_changes_is_full(const struct key_changes *c);
 /* Adds a key to the index, so that its changes are still tracked after key_changes_narrow. */

@@ -15,7 +15,6 @@ struct rule {
 	char name[NAME_BYTES]; /* in lower case; "xgroup|create" for a subcommand */
 	int32_t first, last, step;
 	bool movable, container;
-	unsigned traits;
 };
 
 struct key_rules {
@@ -73,8 +72,6 @@ static bool parse_rule(struct key_rules *rules, const struct reply *r)
 	    !copy_lowercase(rule.name, r->elements[AT_NAME]->str, r->elements[AT_NAME]->len))
 		return false;
 	rule.movable = has_flag(r->elements[AT_FLAGS], "movablekeys");
-	rule.traits = (has_flag(r->elements[AT_FLAGS], "module") ? RULE_IS_MODULE : 0) |
-		      (has_flag(r->elements[AT_FLAGS], "write") ? 0 : RULE_NEVER_WRITES);
 	if (r->element_count > AT_SUBCOMMANDS && r->elements[AT_SUBCOMMANDS]->type == REPLY_ARRAY)
 		rule.container = r->elements[AT_SUBCOMMANDS]->element_count > 0;
 	*MEM_APPEND(rules->rules, rules->count, rules->room) = rule;
@@ -147,17 +144,6 @@ size_t key_rules_number(const struct key_rules *r, const struct buffered_write *
 const char *key_rules_name(const struct key_rules *r, size_t number)
 {
 	return number < r->count ? r->rules[number].name : "";
-}
-
-unsigned key_rules_traits(const struct key_rules *r, const char *name)
-{
-	struct rule wanted;
-	const struct rule *rule;
-
-	if (!copy_lowercase(wanted.name, name, strlen(name)))
-		return 0;
-	rule = bsearch(&wanted, r->rules, r->count, sizeof(wanted), compare_names);
-	return rule ? rule->traits : 0;
 }
 
 /* --- keys ------------------------------------------------------------------------------------- */

@@ -27,8 +27,4 @@ size_t key_rules_count(const struct key_rules *r);
 size_t key_rules_number(const struct key_rules *r, const struct buffered_write *w);
 const char *key_rules_name(const struct key_rules *r, size_t number); /* "zadd", "xgroup|create" */
 
-enum rule_trait { RULE_IS_MODULE = 1, RULE_NEVER_WRITES = 2 };
-/* Returns bits of enum rule_trait for a name in that form; 0 if COMMAND did not list it. */
-unsigned key_rules_traits(const struct key_rules *r, const char *name);
-
 #endif

@@ -4,14 +4,13 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "actions/lost_writes/additions.h"
 #include "actions/lost_writes/effects.h"
 
 /* A command without keys is stored in the key table under its name. This offset is added to its
  * database number, so that it cannot collide with a real key. */
 #define COMMAND_DBS (STREAM_DB_MAX + 2)
 
-enum { HAS_EXPIRY = 1, HAS_FIELDS = 2, GROWS_STRING = 4, IS_COMPOUND = 8, DELETES = 16 };
+enum { HAS_EXPIRY = 1, HAS_FIELDS = 2, GROWS_STRING = 4, IS_COMPOUND = 8 };
 
 struct builder {
 	struct plan *plan;
@@ -22,7 +21,6 @@ struct builder {
 	uint8_t *flushed; /* bitmap of flushed or swapped databases */
 	bool all_flushed, has_unknown_db;
 	size_t *command_counts;
-	bool *is_deleting; /* by key_rules_number */
 };
 
 static struct key_ref plan_key_ref(const struct plan *p, uint32_t key)
@@ -86,6 +84,17 @@ static void update_key(struct builder *b, struct plan_key *key, size_t position,
 	}
 }
 
+/* Returns plan_key.is_undated after the write. `first` is the write's first key. */
+static bool undated_after(const struct plan_key *key, const struct plan_key *first,
+			  const struct buffered_write *w, const struct effects *e)
+{
+	if (e->key == EFFECT_MOVES || e->key == EFFECT_COPIES)
+		return first->is_undated;
+	if (e->key == EFFECT_KEEPS || e->key == EFFECT_OTHER)
+		return key->is_undated;
+	return w->is_undated;
+}
+
 static uint32_t add_keyless(struct builder *b, const struct buffered_write *w, uint32_t index)
 {
 	const struct footprint *f = &b->footprint;
@@ -121,6 +130,7 @@ static uint32_t add_write(struct builder *b, const struct buffered_write *w, uin
 		update_key(b, &p->keys[at], i, &e);
 		if (first == NO_KEY)
 			first = at;
+		p->keys[at].is_undated = undated_after(&p->keys[at], &p->keys[first], w, &e);
 		key_table_join(&p->table, first, at);
 	}
 	return first;
@@ -169,10 +179,8 @@ static void add_writes(struct builder *b, size_t count)
 		transaction = w.transaction;
 		b->key_of[i] = add_write(b, &w, (uint32_t)i);
 		command = key_rules_number(b->plan->rules, &w);
-		if (command != SIZE_MAX) {
+		if (command != SIZE_MAX)
 			b->command_counts[command]++;
-			b->traits[i] |= b->is_deleting[command] ? DELETES : 0;
-		}
 		if (begins) {
 			join_transaction(b, from, i);
 			from = i;
@@ -274,7 +282,6 @@ static void count_members(struct builder *b, size_t writes)
 		g->has_expiry |= (b->traits[i] & HAS_EXPIRY) != 0;
 		g->has_fields |= (b->traits[i] & HAS_FIELDS) != 0;
 		g->grows_string |= (b->traits[i] & GROWS_STRING) != 0;
-		g->deletes |= (b->traits[i] & DELETES) != 0;
 	}
 }
 
@@ -343,12 +350,8 @@ struct plan *plan_new(const struct write_buffer *buffer, const struct key_rules 
 	    .traits = mem_alloc(writes),
 	    .flushed = mem_alloc(STREAM_DB_MAX / 8 + 1),
 	    .command_counts = mem_alloc(key_rules_count(rules) * sizeof(*b.command_counts)),
-	    .is_deleting = mem_alloc(key_rules_count(rules) * sizeof(*b.is_deleting)),
 	};
 
-	for (size_t i = 0; i < key_rules_count(rules); i++)
-		b.is_deleting[i] = deletions_count_command(rules, key_rules_name(rules, i));
-	p->lacks_end = options->lacks_end;
 	p->buffer = buffer;
 	p->rules = rules;
 	p->table = key_table_new();
@@ -361,7 +364,6 @@ struct plan *plan_new(const struct write_buffer *buffer, const struct key_rules 
 		check_group_limits(&p->groups[i], options);
 	list_commands(p, b.command_counts);
 	footprint_done(&b.footprint);
-	free(b.is_deleting);
 	free(b.command_counts);
 	free(b.flushed);
 	free(b.traits);
@@ -405,8 +407,7 @@ static const struct {
     [REASON_MOVED] = {"moved", "the slot has moved to another shard"},
     [REASON_REFUSED] = {"refused", "refused by the new master"},
     [REASON_DAMAGED] = {"damaged", "PARTLY APPLIED: the new master refused a write half-way"},
-    [REASON_DELETION] = {"deletion", "may bring back data that a client has deleted"},
-    [REASON_INCOMPLETE] = {"incomplete", "the old master's last writes are missing"},
+    [REASON_UNDATED] = {"undated", "may expire late"},
 };
 
 const char *plan_reason_name(enum plan_reason reason)
@@ -449,7 +450,7 @@ static void check_key(struct plan_key *key, enum key_change change, int64_t now_
 void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *changes,
 		bool is_current, int64_t now_ms)
 {
-	bool given = false, left = false, all_same = true, is_in_doubt = p->lacks_end;
+	bool given = false, left = false, all_same = true;
 
 	if (g->action == PLAN_GIVEN)
 		return;
@@ -466,7 +467,6 @@ void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *
 		given |= change == KEY_GIVEN && g->last_write < key_changes_known_writes(changes);
 		left |= key->reason != REASON_NONE;
 		all_same &= key->is_same;
-		is_in_doubt |= (key->creates & p->missed_kinds) != 0;
 	}
 	if (g->reason == REASON_GAP || g->reason == REASON_DAMAGED)
 		g->action = PLAN_LEAVE;
@@ -476,58 +476,28 @@ void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *
 		g->action = PLAN_SAME;
 	else
 		g->action = left || g->reason != REASON_NONE ? PLAN_LEAVE : PLAN_GIVE;
-	g->is_unproven = g->action == PLAN_GIVE && is_in_doubt;
-	if (g->is_unproven && !p->includes_unproven)
-		g->action = PLAN_LEAVE;
-}
-
-void plan_include_unproven(struct plan *p, bool includes)
-{
-	p->includes_unproven = includes;
-	for (size_t i = 0; i < p->group_count; i++)
-		if (p->groups[i].is_unproven && p->groups[i].action != PLAN_GIVEN)
-			p->groups[i].action = includes ? PLAN_GIVE : PLAN_LEAVE;
-}
-
-unsigned plan_may_create(const struct plan *p, const struct plan_group *g, int64_t now_ms)
-{
-	unsigned kinds = g->lacks_key ? ITEM_KEY : 0;
-	bool remains = false;
-	struct buffered_write w;
-
-	for (size_t i = 0; i < g->key_count; i++)
-		remains |= p->keys[p->members[g->first_key + i]].gone_ms >= now_ms;
-	for (size_t i = 0; i < g->write_count; i++)
-		if (write_buffer_at(p->buffer, p->writes[g->first_write + i], &w))
-			kinds |= additions_of(p->rules, &w).kinds;
-	return remains ? kinds : 0;
 }
 
 void plan_leave(struct plan_group *g, enum plan_reason reason)
 {
 	g->action = PLAN_LEAVE;
-	g->is_unproven = false;
 	if (g->reason == REASON_NONE || reason == REASON_DAMAGED)
 		g->reason = (uint8_t)reason;
 }
 
 /* --- listing ---------------------------------------------------------------------------------- */
 
-static enum plan_reason reason_of(const struct plan *p, const struct plan_key *key,
-				  const struct plan_group *g)
+static enum plan_reason reason_of(const struct plan_key *key, const struct plan_group *g,
+				  enum plan_action action)
 {
+	if (action != PLAN_LEAVE)
+		return action != PLAN_SAME && key->is_undated ? REASON_UNDATED : REASON_NONE;
 	if (key->is_command)
 		return REASON_KEYLESS;
-	if (g->action == PLAN_GIVEN)
-		return REASON_DELETION;
 	if (g->reason == REASON_GAP || g->reason == REASON_DAMAGED)
 		return g->reason;
 	if (key->reason != REASON_NONE)
 		return key->reason;
-	if (g->is_unproven && (key->creates & p->missed_kinds))
-		return REASON_DELETION;
-	if (g->is_unproven && p->lacks_end)
-		return REASON_INCOMPLETE;
 	return g->reason != REASON_NONE ? g->reason : REASON_TIED;
 }
 
@@ -536,13 +506,11 @@ static struct plan_row row_of(const struct plan *p, uint32_t index)
 	const struct plan_key *key = &p->keys[index];
 	const struct plan_group *g = &p->groups[key->group];
 	enum plan_action action = g->action == PLAN_GIVE && key->is_same ? PLAN_SAME : g->action;
-	bool has_reason = action == PLAN_LEAVE || (action == PLAN_GIVE && g->is_unproven) ||
-			  (action == PLAN_GIVEN && g->may_be_revived);
 
 	return (struct plan_row){.key = plan_key_ref(p, index),
 				 .is_command = key->is_command,
 				 .action = action,
-				 .reason = has_reason ? reason_of(p, key, g) : REASON_NONE,
+				 .reason = reason_of(key, g, action),
 				 .writes = key->writes,
 				 .last_write = key->last_write};
 }
@@ -552,25 +520,26 @@ struct plan_row plan_row_at(const struct plan *p, size_t row)
 	return row_of(p, p->rows[row]);
 }
 
-bool plan_row_needs_attention(const struct plan_row *row)
+enum row_rank { RANK_SKIPPED, RANK_WARNED, RANK_OTHER, ROW_RANKS };
+
+static enum row_rank rank_of(const struct plan_row *row)
 {
-	return row->action == PLAN_LEAVE ||
-	       (row->action == PLAN_GIVEN && row->reason != REASON_NONE);
+	if (row->action == PLAN_LEAVE)
+		return RANK_SKIPPED;
+	return row->reason != REASON_NONE ? RANK_WARNED : RANK_OTHER;
 }
 
-static void add_rows(struct plan *p, bool need_attention)
+static void add_rows(struct plan *p, enum row_rank rank)
 {
 	for (uint32_t i = 0; i < p->table.count; i++) {
 		struct plan_row row = row_of(p, i);
 
-		if (!p->keys[i].is_listed || plan_row_needs_attention(&row) != need_attention)
+		if (!p->keys[i].is_listed || rank_of(&row) != rank)
 			continue;
 		p->rows[p->row_count++] = i;
 		p->totals.keys[row.action]++;
 		p->totals.left_keys[row.reason] += row.action == PLAN_LEAVE;
-		p->totals.revived_keys += need_attention && row.action == PLAN_GIVEN;
-		p->totals.unproven_keys +=
-		    p->groups[p->keys[i].group].is_unproven && row.reason != REASON_NONE;
+		p->totals.undated_keys += row.action == PLAN_GIVE && row.reason == REASON_UNDATED;
 	}
 }
 
@@ -582,6 +551,6 @@ void plan_summarize(struct plan *p)
 	free(p->rows);
 	p->rows = mem_alloc(p->table.count * sizeof(*p->rows));
 	p->row_count = 0;
-	add_rows(p, true);
-	add_rows(p, false);
+	for (enum row_rank rank = 0; rank < ROW_RANKS; rank++)
+		add_rows(p, rank);
 }

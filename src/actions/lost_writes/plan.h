@@ -4,9 +4,8 @@
  * in one transaction, or is left to the operator. Its writes give the old master's result only if
  * none of its keys has changed on the new master.
  *
- * A group is unproven if its only fault is a doubt: a client may have tried to delete what it would
- * create (deletions.h), or the end of the old master's stream is missing. The operator can include
- * such groups.
+ * No server records a command that had no effect, such as a DEL of a missing key. A group can undo
+ * such a command, so the operator must choose to apply the plan.
  *
  * MULTI has no rollback, so a group that the new master might refuse half-way is not sent. */
 #ifndef LOST_WRITES_PLAN_H
@@ -50,8 +49,7 @@ enum plan_reason {
 	REASON_MOVED,
 	REASON_REFUSED,
 	REASON_DAMAGED,
-	REASON_DELETION,
-	REASON_INCOMPLETE,
+	REASON_UNDATED, /* only a warning: the key is given back */
 	PLAN_REASONS,
 };
 
@@ -67,7 +65,6 @@ struct plan_key {
 	/* Why the key cannot be given back, as enum plan_reason. `fixed` follows from the lost
 	 * writes alone. `reason` is the result of the last plan_check. */
 	uint8_t fixed, reason;
-	uint8_t creates; /* bits of enum item_kind that its writes add on the new master */
 	/* is_command: the entry is a command without keys. is_listed: the entry is shown to the
 	 * operator; false for an argument that may not be a key. */
 	bool is_command, is_listed;
@@ -75,6 +72,7 @@ struct plan_key {
 	/* The key's final value depends on its value before the failover. */
 	bool needs_base;
 	bool is_same;
+	bool is_undated; /* as the write that set its TTL */
 };
 
 struct plan_group {
@@ -87,18 +85,14 @@ struct plan_group {
 	/* `action` is an enum plan_action. `reason` is an enum plan_reason that rules out the whole
 	 * group for good, or REASON_NONE. */
 	uint8_t action, reason;
-	bool has_expiry, has_fields, grows_string, deletes;
-	bool is_unproven;
-	bool lacks_key;      /* the new master lacked one of its keys at the last check */
-	bool may_be_revived; /* a deletion may have come between that check and its transaction */
-	bool is_compound;    /* the group needs several commands, so it could fail half-way */
+	bool has_expiry, has_fields, grows_string;
+	bool is_compound; /* the group needs several commands, so it could fail half-way */
 };
 
 struct plan_options {
 	/* Returns a key's hash slot; NULL if the deployment is not a cluster. */
 	unsigned (*slot_of)(const char *key, size_t len);
-	/* Writes are missing before some of the stored ones, or only after all of them. */
-	bool has_gap, lacks_end;
+	bool has_gap; /* writes are missing before some of the stored ones */
 	/* The new master runs an older version, so it may refuse options that the old master
 	 * accepted. */
 	bool target_is_older;
@@ -107,8 +101,7 @@ struct plan_options {
 struct plan_totals {
 	size_t writes[PLAN_ACTIONS], keys[PLAN_ACTIONS];
 	size_t left_keys[PLAN_REASONS];
-	size_t unproven_keys; /* whether they are included or not */
-	size_t revived_keys;  /* given back, but a client may have deleted them just before */
+	size_t undated_keys; /* among those that can be given back */
 };
 
 #define PLAN_COMMANDS_MAX 8
@@ -121,9 +114,6 @@ struct plan {
 	size_t key_room;
 	struct plan_group *groups; /* key groups, in the order in which they are applied */
 	size_t group_count;
-	bool lacks_end;
-	unsigned missed_kinds; /* bits of enum item_kind that a deletion may have missed */
-	bool includes_unproven;
 	/* Indexes of the writes in `buffer`, and of the keys in `keys`. Both are sorted by
 	 * group. */
 	uint32_t *writes, *members;
@@ -134,7 +124,7 @@ struct plan {
 	size_t command_count;
 	/* Numbers of writes and keys for each action. plan_summarize sets them, and `rows`. */
 	struct plan_totals totals;
-	/* Indexes in `keys` of the keys to show; those that need attention come first. */
+	/* Indexes in `keys` of the keys to show; the skipped ones come first, then the undated ones. */
 	uint32_t *rows;
 	size_t row_count;
 };
@@ -152,11 +142,7 @@ struct key_ref plan_member(const struct plan *p, const struct plan_group *g, siz
  * new master's clock. */
 void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *changes,
 		bool is_current, int64_t now_ms);
-/* Returns the bits of enum item_kind that the group's writes may create on the new master. */
-unsigned plan_may_create(const struct plan *p, const struct plan_group *g, int64_t now_ms);
 void plan_leave(struct plan_group *g, enum plan_reason reason);
-/* Sets whether the unproven groups are given back. */
-void plan_include_unproven(struct plan *p, bool includes);
 void plan_summarize(struct plan *p);
 
 struct plan_row {
@@ -167,8 +153,6 @@ struct plan_row {
 	size_t writes, last_write;
 };
 struct plan_row plan_row_at(const struct plan *p, size_t row);
-/* True if the key was skipped, or may have been revived. */
-bool plan_row_needs_attention(const struct plan_row *row);
 
 /* Returns the action's name in output for scripts, such as "give-back". */
 const char *plan_action_name(enum plan_action action);

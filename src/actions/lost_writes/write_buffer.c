@@ -13,13 +13,13 @@
 
 /* The longest line: "*" or "$", a number, and "\r\n". */
 #define LINE_MAX_BYTES (NUMBER_BYTES + 2)
-#define AT_MS_MAX      (((int64_t)1 << 44) - 1)
+#define AT_MS_MAX      (((int64_t)1 << 43) - 1)
 #define DB_UNKNOWN     (STREAM_DB_MAX + 1)
 
 /* Index entry of one stored write. The write's bytes end at the next entry's `start`. */
 struct entry {
 	int64_t offset; /* replication offset */
-	uint64_t at_ms : 44, db : 20;
+	uint64_t at_ms : 43, is_undated : 1, db : 20;
 	uint32_t start;
 	uint32_t transaction;
 };
@@ -42,6 +42,7 @@ struct write_buffer {
 	struct parsed_args parsed;    /* the command that was received last */
 	struct parsed_args *returned; /* the write that write_buffer_at returned last */
 	int64_t now_ms;
+	bool is_undated;
 	uint32_t db, transaction, transactions;
 	char error[32];
 	/* Replication offsets of the next byte, the current command, the end of the last complete
@@ -91,6 +92,11 @@ void write_buffer_set_first_db(struct write_buffer *k, int db)
 {
 	if (db >= 0 && db <= STREAM_DB_MAX)
 		k->db = (uint32_t)db;
+}
+
+void write_buffer_set_undated(struct write_buffer *k, bool is_undated)
+{
+	k->is_undated = is_undated;
 }
 
 /* --- storing ---------------------------------------------------------------------------------- */
@@ -188,6 +194,7 @@ static bool replace_command(struct write_buffer *k, const struct parsed_args *ar
 static void store_command(struct write_buffer *k)
 {
 	char number[NUMBER_BYTES];
+	bool has_relative_ttl;
 
 	if (k->db == DB_UNKNOWN || k->proof.count > 0)
 		db_proof_add_write(&k->proof, k->parsed.items, k->parsed.count, k->command_offset,
@@ -196,16 +203,18 @@ static void store_command(struct write_buffer *k)
 		k->length = k->end;
 		return;
 	}
-	if (ttl_make_absolute(k->parsed.items, &k->parsed.count, k->now_ms, number) &&
-	    !replace_command(k, &k->parsed))
+	has_relative_ttl = ttl_make_absolute(k->parsed.items, &k->parsed.count, k->now_ms, number);
+	if (has_relative_ttl && !replace_command(k, &k->parsed))
 		return;
 	if (!has_room(k, 0, 1))
 		return;
-	entries_of(k)[k->pending++] = (struct entry){.offset = k->command_offset,
-						     .at_ms = (uint64_t)k->now_ms,
-						     .db = k->db,
-						     .start = (uint32_t)k->end,
-						     .transaction = k->transaction};
+	entries_of(k)[k->pending++] =
+	    (struct entry){.offset = k->command_offset,
+			   .at_ms = (uint64_t)k->now_ms,
+			   .is_undated = has_relative_ttl && k->is_undated,
+			   .db = k->db,
+			   .start = (uint32_t)k->end,
+			   .transaction = k->transaction};
 	k->end = k->length;
 	if (!k->transaction)
 		k->count = k->pending;
@@ -465,6 +474,7 @@ bool write_buffer_at(const struct write_buffer *k, size_t index, struct buffered
 	*out = (struct buffered_write){.db = e->db == DB_UNKNOWN ? STREAM_DB_UNKNOWN : (int)e->db,
 				       .at_ms = (int64_t)e->at_ms,
 				       .transaction = e->transaction,
+				       .is_undated = e->is_undated,
 				       .argc = k->returned->count,
 				       .argv = k->returned->items};
 	return true;

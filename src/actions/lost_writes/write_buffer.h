@@ -28,6 +28,7 @@ struct buffered_write {
 	int db;               /* database number, or STREAM_DB_UNKNOWN */
 	int64_t at_ms;        /* by the wall clock, as given to write_buffer_feed */
 	uint32_t transaction; /* identifies the write's MULTI/EXEC block; 0: not in one */
+	bool is_undated;      /* its TTL counts from at_ms, but it may have been set much earlier */
 	size_t argc;
 	/* The arguments; valid until the next write_buffer_at. */
 	const struct command_arg *argv;
@@ -53,6 +54,8 @@ void write_buffer_discard_before(struct write_buffer *k, int64_t offset);
 /* Records that `db` was the only database with keys when the server was at the replication offset
  * `offset`. That can reveal the database of writes that no SELECT precedes (db_proof.h). */
 void write_buffer_record_only_db(struct write_buffer *k, int64_t offset, int db);
+/* Sets whether the next bytes may be much older than the time that write_buffer_feed is given. */
+void write_buffer_set_undated(struct write_buffer *k, bool is_undated);
 /* Parses bytes of the stream, which may be split anywhere. TTLs become absolute times, counted from
  * wall_ms. Returns false if the buffer accepts no more; write_buffer_error has the reason. */
 bool write_buffer_feed(struct write_buffer *k, const char *data, size_t len, int64_t wall_ms);

@@ -22,7 +22,7 @@ bool keepable_is_advised(const struct model *m, const struct group *g, const str
 
 /* Returns how many bytes of the old master's own writes have left its backlog. */
 int64_t keepable_missing_bytes(const struct model *m, const struct divergence *p);
-/* True if a backlog has all writes of the new master. Without them, no give-back is proven. */
+/* True if a backlog has all writes of the new master. Without them, no conflict can be found. */
 bool keepable_has_new_writes(const struct model *m, const struct divergence *p);
 
 #endif

@@ -66,6 +66,12 @@ static int print_result(const struct options *o, int status, const char *why)
 
 /* --- a request to one redoubt process --------------------------------------------------------- */
 
+/* True if nobody has accepted the risk of applying the writes, or will see it at a prompt. */
+static bool lacks_choice(const struct options *o)
+{
+	return o->yes && !o->anyway && !o->save;
+}
+
 static bool prompt_confirmation(const struct options *o, const char *name)
 {
 	char line[NAME_BYTES + 2] = "";
@@ -97,6 +103,11 @@ static void handle_prompt(struct control_session *c, const char *name)
 {
 	const struct options *o = c->options;
 
+	if (lacks_choice(o)) {
+		finish_session(
+		    c, print_result(o, EXIT_REFUSED, "nothing was changed; " CONTROL_NEEDS_CHOICE));
+		return;
+	}
 	c->confirmed = prompt_confirmation(o, name) && signals == 0;
 	if (signals > 0)
 		finish_session(c, print_result(o, 128 + last_signal, "nothing was given back"));
@@ -280,7 +291,7 @@ static const char *verb_of(const struct options *o)
 		return "save";
 	if (o->dry_run)
 		return o->anyway ? "plan-anyway" : "plan";
-	return o->anyway ? "give-anyway" : "give";
+	return lacks_choice(o) ? "give" : "give-anyway";
 }
 
 static int run_for(const struct options *o, const struct settings *s)

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "app/app.h"
-#include "app/lost_writes/baselines.h"
 #include "app/lost_writes/old_stream.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -28,7 +27,6 @@
 #define TRACK_PER_TICK 30000
 #define LAG_MS         1000
 #define RETURN_S       10
-#define LEAD_IN_BYTES  ((int64_t)8 << 20)
 /* More frequent reconnects would be reported as a flapping replica. */
 #define MOVE_INTERVAL_MS (RELINKS_GAP_MS + 5000)
 
@@ -58,12 +56,6 @@ struct conflict_tracker {
 	bool is_broken; /* tracking has failed permanently */
 	char error[WITH_ADDRESSES(1, 200)];
 	size_t tracked; /* number of lost writes whose keys were passed to key_changes_track */
-	/* Evidence about deletions. `lead_in` parses the stream before the divergence. */
-	struct call_sample baseline;
-	bool has_baseline;
-	struct key_changes *lead_in;
-	int64_t lead_in_left; /* bytes before the divergence that are still to be parsed */
-	struct call_counts replicated, own_calls;
 };
 
 static void notify(const struct conflict_tracker *f)
@@ -87,45 +79,10 @@ static void give_up(struct conflict_tracker *f, const char *why)
 	f->early_len = 0;
 }
 
-/* Counts the deletions at the start of `data` that precede the divergence. Returns how many bytes
- * that part has. If it cannot be parsed, fewer deletions are explained. */
-static size_t feed_lead_in(struct conflict_tracker *f, const char *data, size_t len)
-{
-	size_t part = (int64_t)len < f->lead_in_left ? len : (size_t)f->lead_in_left;
-	struct stream_deletions found = {0};
-
-	if (part == 0)
-		return 0;
-	if (!f->lead_in)
-		f->lead_in = key_changes_new(f->rules, f->marker);
-	key_changes_feed(f->lead_in, data, part);
-	f->lead_in_left -= (int64_t)part;
-	if (f->lead_in_left > 0)
-		return part;
-	deletion_tally_until(key_changes_deletions(f->lead_in), INT64_MAX, &found);
-	f->replicated = found.all;
-	call_counts_done(&found.given);
-	key_changes_free(f->lead_in);
-	f->lead_in = NULL;
-	return part;
-}
-
-/* The lead-in is optional, and must never cost the stream after it. */
-static void skip_lead_in(struct conflict_tracker *f)
-{
-	if (f->next >= f->set->divergence.offset)
-		return;
-	f->next = f->set->divergence.offset;
-	f->lead_in_left = 0;
-	f->early_len = 0;
-}
-
 static void feed(struct conflict_tracker *f, const char *data, size_t len)
 {
 	if (f->changes) {
-		size_t part = feed_lead_in(f, data, len);
-
-		if (!key_changes_feed(f->changes, data + part, len - part))
+		if (!key_changes_feed(f->changes, data, len))
 			give_up(
 			    f, "it has changed too many keys, or sent a command that is too large");
 	} else if (secure_pages_commit(&f->early, f->early_len + len)) {
@@ -245,7 +202,6 @@ static void on_ended(const char *why, void *owner)
 	text_format(f->error, sizeof(f->error), "%s", why);
 	close_tail(f, f->error);
 	f->retry_ms = clock_mono_ms() + (f->failures < FREQUENT_TRIES ? RETRY_MS : RARE_RETRY_MS);
-	skip_lead_in(f);
 	if (f->failures < QUICK_TRIES)
 		open_tail(f);
 	notify(f);
@@ -327,8 +283,6 @@ static void open_tail(struct conflict_tracker *f)
 		read_from(f, source);
 	else if (f->error[0] == '\0')
 		text_format(f->error, sizeof(f->error), "it does not answer");
-	if (!source)
-		skip_lead_in(f);
 }
 
 /* True if the stream lacks bytes that the master reported more than LAG_MS ago. */
@@ -374,7 +328,6 @@ static void switch_to_new_master(struct conflict_tracker *f)
 	if (!master || !node_says_master(master) || master->info.second_repl_offset <= 0 ||
 	    strcmp(master->info.replid2, f->replid) != 0)
 		return;
-	skip_lead_in(f);
 	if (f->next > master->info.second_repl_offset) {
 		f->next = master->info.second_repl_offset;
 		if (f->changes && f->next >= f->set->divergence.offset)
@@ -426,64 +379,6 @@ void conflict_tracker_tick(struct conflict_tracker *f)
 	/* During a give-back (`busy`), another thread may be reading the write buffer. */
 	if (f->changes && key_changes_is_full(f->changes) && !f->set->busy)
 		narrow_index(f);
-}
-
-/* --- deletions that found nothing ------------------------------------------------------------- */
-
-static void take_baseline(struct conflict_tracker *f)
-{
-	const struct divergence *d = &f->set->divergence;
-	const struct call_sample *sample = baselines_of(f->set->app->baselines, d->new_id);
-	const struct node *master = model_node(f->set->app->model, d->new_id);
-	char why[sizeof(f->error)];
-
-	if (!sample || !master || strcmp(sample->replid, d->new_replid) == 0)
-		return;
-	f->has_baseline = true;
-	f->baseline = *sample;
-	f->baseline.counts = (struct call_counts){0};
-	call_counts_merge(&f->baseline.counts, &sample->counts, 1);
-	if (strcmp(sample->replid, master->info.replid2) != 0 || sample->offset >= d->offset ||
-	    d->offset - sample->offset > LEAD_IN_BYTES ||
-	    !psync_is_possible(master, f->replid, sample->offset + 1, why, sizeof(why)))
-		return;
-	f->next = sample->offset + 1;
-	f->lead_in_left = d->offset - f->next;
-}
-
-struct deletion_doubt conflict_tracker_judge_deletions(const struct conflict_tracker *f,
-						       const struct call_sample *now)
-{
-	const struct divergence *d = &f->set->divergence;
-	struct stream_deletions after = {0};
-	const struct deletion_evidence evidence = {.rules = f->rules,
-						   .now = now,
-						   .baseline =
-						       f->has_baseline ? &f->baseline : NULL,
-						   .before = &f->replicated,
-						   .after = &after,
-						   .own = &f->own_calls};
-	struct deletion_doubt doubt;
-
-	if (strcmp(now->replid, d->new_replid) != 0 || strcmp(f->replid, d->new_replid) != 0)
-		return deletions_unknown("has been replaced or restarted since the failover");
-	if (baselines_saw_reset(f->set->app->baselines, d->new_id))
-		return deletions_unknown("has had its commandstats reset");
-	if (deletion_tally_until(key_changes_deletions(f->changes), now->offset + 1 - d->offset,
-				 &after))
-		doubt = deletions_judge(&evidence);
-	else
-		doubt = deletions_unknown("deletes too fast for redoubt to count");
-	call_counts_done(&after.all);
-	call_counts_done(&after.given);
-	return doubt;
-}
-
-void conflict_tracker_note_own_calls(struct conflict_tracker *f, const struct call_counts *start,
-				     const struct call_counts *end)
-{
-	call_counts_merge(&f->own_calls, end, 1);
-	call_counts_merge(&f->own_calls, start, -1);
 }
 
 /* --- public functions ------------------------------------------------------------------------- */
@@ -566,7 +461,6 @@ struct conflict_tracker *conflict_tracker_new(const struct write_set *s)
 	if (f->replid[0] == '\0')
 		give_up(
 		    f, "its replication history does not reach the point where these writes began");
-	take_baseline(f);
 	query_rules(f);
 	open_tail(f);
 	return f;
@@ -581,10 +475,6 @@ void conflict_tracker_free(struct conflict_tracker *f)
 	resolver_free(f->resolver);
 	secure_pages_free(&f->early);
 	key_changes_free(f->changes);
-	key_changes_free(f->lead_in);
-	call_counts_done(&f->baseline.counts);
-	call_counts_done(&f->replicated);
-	call_counts_done(&f->own_calls);
 	key_rules_free(f->rules);
 	free(f);
 }

@@ -2,10 +2,7 @@
  * writes. The tracker reads the new master's replication stream from the failover on, because the
  * backlog would not reach back far enough later. The tracker writes to no server.
  *
- * A key counts as unchanged only if that stream is known without a gap.
- *
- * Reading begins at the baseline (baselines.h) if the backlog still has it. That lead-in shows which
- * of the calls since the baseline were replicated ones. */
+ * A key counts as unchanged only if that stream is known without a gap. */
 #ifndef LOST_WRITES_CONFLICT_TRACKER_H
 #define LOST_WRITES_CONFLICT_TRACKER_H
 
@@ -36,13 +33,6 @@ struct key_changes *conflict_tracker_changes(const struct conflict_tracker *f);
 /* True if the tracker has read the replication stream with the id `replid` up to `offset`. */
 bool conflict_tracker_has_reached(const struct conflict_tracker *f, const char *replid,
 				  int64_t offset);
-/* Decides which deletions may have found nothing on the new master. The tracker must have reached
- * the offset of the sample. */
-struct deletion_doubt conflict_tracker_judge_deletions(const struct conflict_tracker *f,
-						       const struct call_sample *now);
-/* Notes the counters at the start and at the end of one of this process's transactions. */
-void conflict_tracker_note_own_calls(struct conflict_tracker *f, const struct call_counts *start,
-				     const struct call_counts *end);
 /* True if other redoubts have the slots of all servers that could feed the tracker. Accepts NULL. */
 bool conflict_tracker_lacks_slot(const struct conflict_tracker *f);
 /* Returns why the new master's replication stream cannot be read, or NULL if there is no error. */

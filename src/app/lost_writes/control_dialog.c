@@ -50,8 +50,6 @@ const char *control_dialog_handle(struct control_dialog *d, struct give_back *g,
 		return start(g, argument);
 	if (strcmp(request, "mode") == 0)
 		choose_mode(g->app, argument);
-	else if (strcmp(request, "unproven") == 0)
-		give_back_include_unproven(g->app, strcmp(argument, "include") == 0);
 	else if (strcmp(request, "page") == 0)
 		give_back_turn_page(g->app, strcmp(argument, "next") == 0 ? 1 : -1);
 	else if (strcmp(request, "stop") == 0)

@@ -33,6 +33,7 @@ enum request { REQUEST_GIVE, REQUEST_LOCATE, REQUEST_DISMISS, REQUEST_SAVE, REQU
 
 struct control_client {
 	enum request request;
+	bool accepts_risk; /* of applying the writes */
 	struct control_dialog dialog;
 	bool is_listing;
 	size_t next_row; /* next row of the plan to send */
@@ -129,16 +130,27 @@ static void send_confirmation(struct control_client *c, const struct give_back *
 			    s->lines[i].text);
 		send_line(c, CONTROL_DIALOG, line);
 	}
+	if (c->request == REQUEST_GIVE)
+		send_line(c, CONTROL_DIALOG,
+			  "A give-back can undo later commands. --save writes files instead.");
 	send_line(c, CONTROL_PROMPT, g->name);
 	mem_wipe_free(s, sizeof(*s));
 }
 
-static int status_of(const struct give_back *g)
+/* True if the client wants the plan applied, and that is not possible. */
+static bool is_refused(const struct control_client *c, const struct give_back *g)
 {
-	if (g->stage == GIVE_BLOCKED || (g->stage == GIVE_PLANNED && g->planned == 0))
+	return c->request == REQUEST_GIVE && (g->planned == 0 || !c->accepts_risk);
+}
+
+static int status_of(const struct control_client *c, const struct give_back *g)
+{
+	if (g->stage == GIVE_BLOCKED)
+		return EXIT_REFUSED;
+	if (g->stage == GIVE_PLANNED && (g->planned == 0 || is_refused(c, g)))
 		return EXIT_REFUSED;
 	if (g->stage == GIVE_DONE || g->stage == GIVE_PLANNED)
-		return give_back_remaining(g) + give_back_revived(g) > 0 ? EXIT_PARTLY : 0;
+		return give_back_remaining(g) > 0 ? EXIT_PARTLY : 0;
 	return g->given > 0 ? EXIT_PARTLY : EXIT_UNCHANGED;
 }
 
@@ -152,27 +164,29 @@ static void send_result(struct control_client *c, const struct give_back *g)
 		buf_addf(&text,
 			 "dry run: %zu write%s would be given back, %zu left for the operator",
 			 g->planned, g->planned == 1 ? "" : "s", give_back_remaining(g));
+	else if (g->planned == 0)
+		buf_addstr(&text,
+			   "none of the writes can be given back; --save writes them to a file");
 	else
-		buf_addf(&text, "none of the writes %s; --save writes them to a file",
-			 g->unproven_keys > 0 ? "is proven" : "can be given back");
-	if (g->unproven_keys > 0 && !g->includes_unproven && c->request != REQUEST_SAVE)
-		buf_addf(&text, "; --anyway includes %zu unproven key%s", g->unproven_keys,
-			 g->unproven_keys == 1 ? "" : "s");
+		buf_addstr(&text, "nothing was changed");
+	if (g->stage == GIVE_PLANNED && g->planned > 0 && !c->accepts_risk)
+		buf_addstr(&text, "; " CONTROL_NEEDS_CHOICE);
 	if (g->plan && g->plan->totals.left_keys[REASON_UNPROVEN] > 0 && g->unproven[0])
 		buf_addf(&text, " (the new master's changes are not known: %s)", g->unproven);
-	finish_request(c, status_of(g), buf_str(&text));
+	finish_request(c, status_of(c, g), buf_str(&text));
 	give_back_close(c->server->app);
 	buf_free(&text);
 }
 
-/* True if this key is printed. A dry run prints every key. Other runs print the keys that were
- * neither applied nor saved as safe to load, and those that may have been revived. */
+/* True if this key is printed. A dry run prints every key. Other runs print the skipped and
+ * the undated keys, and those that an interrupted give-back did not reach. */
 static bool is_listed(const struct control_client *c, const struct give_back *g, size_t row)
 {
 	struct plan_row r = plan_row_at(g->plan, row);
+	bool was_interrupted = g->stage != GIVE_DONE && g->stage != GIVE_PLANNED;
 
-	return c->request == REQUEST_PLAN || plan_row_needs_attention(&r) ||
-	       (r.action == PLAN_GIVE && g->stage != GIVE_DONE && c->request == REQUEST_GIVE);
+	return c->request == REQUEST_PLAN || r.reason != REASON_NONE ||
+	       (r.action == PLAN_GIVE && was_interrupted && c->request == REQUEST_GIVE);
 }
 
 static void list_keys(struct control_client *c, const struct give_back *g)
@@ -206,8 +220,8 @@ static void send_risks(struct control_client *c, const struct give_back *g)
 
 static void present_plan(struct control_client *c, const struct give_back *g)
 {
-	send_risks(c, g);
-	if (c->request == REQUEST_PLAN || (c->request == REQUEST_GIVE && g->planned == 0)) {
+	if (c->request == REQUEST_PLAN || is_refused(c, g)) {
+		send_risks(c, g);
 		list_keys(c, g);
 		return;
 	}
@@ -310,7 +324,7 @@ static void open_give_back(struct control_client *c, enum request request, const
 	} else {
 		if (args[4][0] == '/')
 			app->give_back->directory = mem_strdup(args[4]);
-		give_back_include_unproven(app, strstr(args[0], "-anyway") != NULL);
+		c->accepts_risk = strstr(args[0], "-anyway") != NULL;
 		c->request = request;
 		c->set_id = s->id;
 		c->stage = GIVE_CHECKING;
@@ -440,6 +454,7 @@ static void handle_request(struct control_client *c, char *line)
 		continue_dialog(c, args[0], args[1]);
 	} else if (strcmp(args[0], "yes") == 0 && give_back_of(c) && c->stage == GIVE_PLANNED &&
 		   !c->is_listing) {
+		send_risks(c, give_back_of(c));
 		if (!give_back_start(c->server->app)) {
 			finish_request(c, EXIT_REFUSED, buf_str(&give_back_of(c)->outcome));
 			give_back_close(c->server->app);

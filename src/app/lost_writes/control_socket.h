@@ -14,22 +14,25 @@
 #define CONTROL_SOCKET_PREFIX     "kept-"
 #define CONTROL_SOCKET_SUFFIX     ".sock"
 
+#define CONTROL_NEEDS_CHOICE                                                                       \
+	"a script needs --anyway to apply the writes despite the risk, or --save to write them "   \
+	"to files"
+
 /* A request has one of the following forms, with tabs between the words:
  *
  *   list FORMAT TARGET
- *   give FORMAT NAME TARGET
+ *   give-anyway FORMAT NAME TARGET        the operator accepts the risks, or will be prompted
+ *   give FORMAT NAME TARGET               changes nothing, and names the ways to go on
  *   dismiss FORMAT NAME TARGET            if the writes are gone
  *   save FORMAT NAME TARGET DIRECTORY
- *   plan FORMAT NAME TARGET               a dry run
- *   give-anyway, plan-anyway              the same, with the unproven keys
+ *   plan, plan-anyway                     dry runs of give and give-anyway
  *   replicas FORMAT NAME TARGET           --accept-replicas
  *   master FORMAT NAME                    prints the run id of each master with that name
  *   stop-streams "" NAME TARGET           :keep-writes off in another dashboard; no reply
  *   known                                 from another redoubt (peer_poller.h)
  *   dialog json DIVERGENCE_ID "" DIRECTORY   from another dashboard (control_dialog.h)
  *
- * A dialog continues with "mode MODE", "unproven include|skip", "page next|previous",
- * "start MODE" and "stop".
+ * A dialog continues with "mode MODE", "page next|previous", "start MODE" and "stop".
  * While any other give-back is open, the client may send "yes" or "stop". FORMAT is text or json. TARGET is
  * any member of the deployment, or empty for all deployments. The reply to "known" is a JSON list
  * with the divergence_id of each write set. */

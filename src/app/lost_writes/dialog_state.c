@@ -30,7 +30,6 @@ void dialog_state_format(const struct give_back *g, const struct sheet *facts, s
 	json_object_set_new(o, "stage", json_integer(g->stage));
 	json_object_set_new(o, "planned", json_integer((json_int_t)g->planned));
 	json_object_set_new(o, "given", json_integer((json_int_t)g->given));
-	json_object_set_new(o, "unproven", json_integer((json_int_t)g->unproven_keys));
 	json_object_set_new(o, "stopping", json_boolean(g->stopping));
 	json_object_set_new(o, "to", value_string(endpoint_format(&g->to, to)));
 	json_object_set_new(o, "outcome", value_string(buf_str(&g->outcome)));
@@ -66,23 +65,21 @@ static bool parse_lines(const json_t *lines, struct sheet *out)
 
 static bool parse_object(json_t *o, struct dialog_state *out)
 {
-	json_int_t requests, stage, planned, given, unproven = 0;
+	json_int_t requests, stage, planned, given;
 	const char *to, *outcome;
 	json_t *lines;
 	int stopping;
 
-	if (json_unpack(o, "{sI sI sI sI s?I sb ss ss so}", "requests", &requests, "stage", &stage,
-			"planned", &planned, "given", &given, "unproven", &unproven, "stopping",
-			&stopping, "to", &to, "outcome", &outcome, "lines", &lines) != 0)
+	if (json_unpack(o, "{sI sI sI sI sb ss ss so}", "requests", &requests, "stage", &stage,
+			"planned", &planned, "given", &given, "stopping", &stopping, "to", &to,
+			"outcome", &outcome, "lines", &lines) != 0)
 		return false;
-	if (requests < 0 || planned < 0 || given < 0 || unproven < 0 || stage < GIVE_CHECKING ||
-	    stage > GIVE_DONE)
+	if (requests < 0 || planned < 0 || given < 0 || stage < GIVE_CHECKING || stage > GIVE_DONE)
 		return false;
 	out->requests = (size_t)requests;
 	out->stage = (enum give_stage)stage;
 	out->planned = (size_t)planned;
 	out->given = (size_t)given;
-	out->unproven_keys = (size_t)unproven;
 	out->stopping = stopping;
 	text_clean(out->outcome, sizeof(out->outcome), outcome, strlen(outcome));
 	return endpoint_parse(&out->to, to, 0) && parse_lines(lines, &out->facts);

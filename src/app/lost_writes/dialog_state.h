@@ -9,7 +9,7 @@ struct dialog_state {
 	size_t requests; /* how many of the client's requests this state reflects */
 	/* As in struct give_back. */
 	enum give_stage stage;
-	size_t planned, given, unproven_keys;
+	size_t planned, given;
 	bool stopping;
 	struct endpoint to;
 	char outcome[SENTENCE_BYTES];

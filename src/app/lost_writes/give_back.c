@@ -46,11 +46,6 @@ size_t give_back_remaining(const struct give_back *g)
 	return g->plan ? g->plan->totals.writes[PLAN_LEAVE] : 0;
 }
 
-size_t give_back_revived(const struct give_back *g)
-{
-	return g->plan ? g->plan->totals.revived_keys : 0;
-}
-
 /* --- the outcome ------------------------------------------------------------------------------ */
 
 const char *give_mode_name(enum give_mode mode)
@@ -98,10 +93,6 @@ void give_end(struct give_back *g, enum give_stage stage, const char *fmt, ...)
 	g->work->waits_since_ms = 0;
 	if (ran && g->plan)
 		plan_summarize(g->plan);
-	if (ran && give_back_revived(g) > 0)
-		buf_addf(&g->outcome,
-			 "; CHECK %zu key%s that a client may have deleted just before",
-			 give_back_revived(g), give_back_revived(g) == 1 ? "" : "s");
 	if (stage == GIVE_FAILED) /* a transaction may be open */
 		give_disconnect(g);
 	if (ran)
@@ -142,19 +133,6 @@ static const char *tracker_failure(const struct give_back *g)
 	return waited_ms >= WAIT_MAX_MS ? "its replication stream does not arrive" : NULL;
 }
 
-/* A doubt lasts until the give-back is closed. */
-static void judge_deletions(struct give_back *g)
-{
-	struct give_back_work *w = g->work;
-	struct deletion_doubt doubt =
-	    w->has_sample ? conflict_tracker_judge_deletions(give_conflict_tracker(g), &w->sample)
-			  : deletions_unknown("does not show its commandstats");
-
-	doubt.kinds |= w->doubt.kinds;
-	if (doubt.kinds != w->doubt.kinds)
-		w->doubt = doubt;
-}
-
 static void resume_if_caught_up(void *data)
 {
 	struct give_back *g = data;
@@ -169,21 +147,12 @@ static void resume_if_caught_up(void *data)
 			return;
 	}
 	w->waits_since_ms = 0;
-	if (!failure)
-		judge_deletions(g);
 	if (g->stage == GIVE_CHECKING)
 		give_plan_build(g, failure);
 	else if (!failure)
 		give_batch_commit(g);
 	else
 		give_fail_midway(g, "the stream of the new master was lost", failure);
-}
-
-static void read_sample(struct give_back_work *w, const struct reply *reply)
-{
-	call_counts_done(&w->sample.counts);
-	w->has_sample =
-	    reply->type == REPLY_STRING && call_sample_parse(&w->sample, reply->str, reply->len);
 }
 
 static void read_info(struct give_back *g, const struct reply *reply)
@@ -235,14 +204,6 @@ void give_select(struct give_back *g, enum give_request request, size_t entry, i
 		  (struct command_arg[]){arg_of("SELECT"),
 					 {number, number_format(number, (uint64_t)db)}});
 	g->work->db = db;
-}
-
-void give_request_sample(struct give_back *g, enum give_request request)
-{
-	const struct node *n = model_node(g->app->model, g->work->node_id);
-	struct command_arg argv[CALL_REQUEST_ARGS];
-
-	give_send(g, request, 0, call_sample_request(n && node_version_from(n, 7, 0), argv), argv);
 }
 
 void give_disconnect(struct give_back *g)
@@ -309,11 +270,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		return;
 	if (request == GIVE_REQ_INFO)
 		read_info(g, reply);
-	else if (request == GIVE_REQ_SAMPLE)
-		read_sample(g->work, reply);
-	else if (request == GIVE_REQ_PRESENCE || request == GIVE_REQ_SLICE_END)
-		give_survey_reply(g, request, tag / GIVE_REQ_COUNT, reply);
-	else if (request != GIVE_REQ_IGNORED)
+	else
 		give_batch_reply(g, request, tag / GIVE_REQ_COUNT, reply);
 	resume_if_caught_up(g);
 }
@@ -436,23 +393,6 @@ void give_back_choose(struct app *app, enum give_mode mode)
 	g->mode = mode;
 	if (g->remote)
 		give_remote_send(g, "mode", give_mode_name(mode));
-	else if (g->includes_unproven)
-		give_plan_apply_choices(g);
-}
-
-void give_back_include_unproven(struct app *app, bool includes)
-{
-	struct give_back *g = app->give_back;
-
-	if (!g || g->is_lost || (g->stage != GIVE_CHECKING && g->stage != GIVE_PLANNED))
-		return;
-	g->includes_unproven = includes;
-	if (includes)
-		g->mode = GIVE_TO_MASTER;
-	if (g->remote)
-		give_remote_send(g, "unproven", includes ? "include" : "skip");
-	else if (g->plan)
-		give_plan_apply_choices(g);
 }
 
 static bool refuse(struct give_back *g, const char *why)
@@ -479,8 +419,7 @@ bool give_back_start(struct app *app)
 	if (g->mode == GIVE_DISCARD && g->remote && is_read_only)
 		return refuse(g, "read-only: the writes of another redoubt cannot be discarded");
 	if (g->mode == GIVE_TO_MASTER && g->planned == 0)
-		return refuse(g, g->unproven_keys > 0 ? "none of the writes is proven"
-						      : "none of the writes can be given back");
+		return refuse(g, "none of the writes can be given back");
 	g->stage = GIVE_RUNS;
 	g->work->next_group = 0;
 	g->work->disconnects = 0;
@@ -562,7 +501,6 @@ void give_back_free(struct app *app)
 	resolver_free(g->work->resolver);
 	give_batch_clear(&g->work->batch);
 	give_plan_free(g);
-	call_counts_done(&g->work->sample.counts);
 	buf_free(&g->work->wire);
 	buf_free(&g->files[0]);
 	buf_free(&g->files[1]);

@@ -8,7 +8,7 @@
  *
  * The event loop does the work, and there is one give-back at a time. Afterwards each key either
  * has exactly the value that it would have at the old master, or is untouched and listed in the
- * plan. */
+ * plan. The exceptions are the risks of give_back_add_risks. */
 #ifndef LOST_WRITES_GIVE_BACK_H
 #define LOST_WRITES_GIVE_BACK_H
 
@@ -17,8 +17,7 @@
 #include "actions/lost_writes/plan.h"
 #include "app/lost_writes/write_set.h"
 
-#define GIVE_BACK_IN_USE      "somebody else is deciding about kept writes right now"
-#define GIVE_BACK_INCLUDE_KEY "Ctrl-P"
+#define GIVE_BACK_IN_USE "somebody else is deciding about kept writes right now"
 
 struct give_back_work;
 struct give_remote;
@@ -53,12 +52,10 @@ struct give_back {
 	/* Numbers of lost writes. planned: the plan can give them back. given: given back under
 	 * this plan. before: already given back when the plan was made. */
 	size_t planned, given, before;
-	size_t unproven_keys;   /* keys that are given back only if includes_unproven is set */
-	bool includes_unproven; /* has no effect on saving */
-	char refused[160];      /* the new master's error for the first refused write */
-	char *directory;        /* directory for saved writes; NULL: the working directory */
-	/* Paths of the saved files: [0] has the writes that are safe to load, and [1] has those
-	 * that need a review. A path is empty if its file was not written. */
+	char refused[160]; /* the new master's error for the first refused write */
+	char *directory;   /* directory for saved writes; NULL: the working directory */
+	/* Paths of the saved files: [0] has the writes that could be given back, and [1] has
+	 * the skipped ones. A path is empty if its file was not written. */
 	struct buf files[2];
 	size_t page; /* current page of keys in the dialog */
 	struct buf outcome;
@@ -78,9 +75,6 @@ struct give_back *give_back_open(struct app *app, const struct write_set *s, cha
 /* Chooses whether the lost writes are given back, saved or discarded. Has no effect while the
  * give-back is running. */
 void give_back_choose(struct app *app, enum give_mode mode);
-/* Chooses whether the unproven keys (plan.h) are given back too. Including them also chooses
- * GIVE_TO_MASTER. Has an effect only until the give-back is confirmed. */
-void give_back_include_unproven(struct app *app, bool includes);
 /* Starts or resumes the give-back. Returns false if that is not possible now. */
 bool give_back_start(struct app *app);
 /* Stops a running give-back before its next transaction. */
@@ -94,8 +88,6 @@ void give_back_free(struct app *app);
 
 /* Returns the number of writes that the operator has to handle manually. */
 size_t give_back_remaining(const struct give_back *g);
-/* Returns the number of keys that were given back, but that a client may have deleted just before. */
-size_t give_back_revived(const struct give_back *g);
 
 /* Fills the give-back dialog with the current state (give_back_dialog.c). */
 void give_back_fill_dialog(const struct app *app, struct sheet *s);

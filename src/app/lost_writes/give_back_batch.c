@@ -1,15 +1,8 @@
 /* Applies lost writes to the new master, one batch of key groups per transaction:
  *
- * 1. Send WATCH, the other key checks, INFO and MULTI. INFO has the new master's offset and
- *    commandstats.
- * 2. Wait until the conflict tracker reaches that offset. Skip groups whose keys have changed, or
- *    that a deletion has made unproven.
+ * 1. Send WATCH, the other key checks, INFO and MULTI. INFO has the new master's offset.
+ * 2. Wait until the conflict tracker reaches that offset. Skip groups whose keys have changed.
  * 3. If MULTI was accepted, send the marker key, the groups' commands and EXEC.
- *
- * A deletion that finds nothing does not trigger WATCH, and no command can make a transaction depend
- * on one. If the first such deletion comes between steps 1 and 3, the next check finds it, and the
- * keys that the transaction may have created are reported. They are not deleted: the counters name
- * no key, and clients may already use them. The last transaction is followed by an empty batch.
  *
  * If a key changes after WATCH, EXEC does nothing, and a smaller batch is tried. After a disconnect
  * no write is applied twice: the retry finds the marker in the replication stream, or WATCH aborts
@@ -123,7 +116,6 @@ static void finish(struct give_back *g)
 		text_format(rest, sizeof(rest), "; %zu left for the operator%s", left,
 			    g->plan->totals.left_keys[REASON_DAMAGED] ? ", some PARTLY APPLIED"
 								      : "");
-	g->unproven_keys = g->plan->totals.unproven_keys;
 	write_set_change_state(s, LOST_WRITES_RESTORED, (int64_t)left, "");
 	give_end(g, GIVE_DONE, "%zu write%s given back to %s%s", g->given, g->given == 1 ? "" : "s",
 		 endpoint_format(&g->to, to), rest);
@@ -142,7 +134,6 @@ static void send_checks(struct give_back *g)
 		send_name(g, GIVE_REQ_OTHER, "UNWATCH");
 	for (size_t i = 0; i < b->count; i++)
 		give_probe_send(g, i);
-	give_request_sample(g, GIVE_REQ_SAMPLE);
 	give_send(g, GIVE_REQ_INFO, 0, 2,
 		  (struct command_arg[]){arg_of("INFO"), arg_of("replication")});
 	if (g->mode == GIVE_TO_FILE)
@@ -157,11 +148,6 @@ void give_batch_next(struct give_back *g)
 
 	give_batch_clear(&w->batch);
 	app_redraw(g->app);
-	if (g->stopping && w->sent_count > 0) {
-		w->batch.end = w->next_group;
-		send_checks(g);
-		return;
-	}
 	if (g->stopping) {
 		give_end(g, GIVE_STOPPED, "Stopped after %zu write%s", g->given,
 			 g->given == 1 ? "" : "s");
@@ -173,7 +159,7 @@ void give_batch_next(struct give_back *g)
 	w->target.latest_ms =
 	    g->mode == GIVE_TO_FILE ? INT64_MAX : w->target.now_ms + GIVE_HORIZON_MS;
 	choose_batch(g);
-	if (w->batch.count > 0 || w->batch.end < g->plan->group_count || w->sent_count > 0)
+	if (w->batch.count > 0 || w->batch.end < g->plan->group_count)
 		send_checks(g);
 	else if (g->mode == GIVE_TO_FILE)
 		give_save_begin(g);
@@ -249,27 +235,6 @@ static void queue_marker(struct give_back *g)
 	give_set(g)->own_transactions++;
 }
 
-static void queue_sample(struct give_back *g)
-{
-	give_request_sample(g, GIVE_REQ_OTHER);
-	add_owner(&g->work->batch, SIZE_MAX);
-}
-
-/* True if the batch may run a deletion that finds nothing, or make a key expire. That must not be
- * taken for a client's deletion, so the transaction measures what it adds to the counters. */
-static bool needs_samples(const struct give_back_work *w)
-{
-	if (w->doubt.kinds == ITEM_ANY)
-		return false;
-	for (size_t i = 0; i < w->batch.count; i++) {
-		const struct batch_entry *e = &w->batch.entries[i];
-
-		if (e->rewrite && (e->group->deletes || e->group->has_expiry))
-			return true;
-	}
-	return false;
-}
-
 /* If sending took too long, excludes the groups whose keys or fields might expire before EXEC.
  * Returns true if any group was excluded. */
 static bool exclude_overdue_groups(struct give_back *g)
@@ -305,8 +270,6 @@ static void send_slice(struct give_back *g)
 			b->next_entry++;
 	}
 	b->is_sending = false;
-	if (b->sample_at != 0)
-		queue_sample(g);
 	if (exclude_overdue_groups(g))
 		give_disconnect(g);
 	else
@@ -324,52 +287,13 @@ static void fail(struct give_back *g, const char *error)
 		give_fail_midway(g, "the new master refused", error);
 }
 
-static void end_empty_transaction(struct give_back *g)
-{
-	if (g->mode == GIVE_TO_MASTER)
-		send_name(g, GIVE_REQ_OTHER, "EXEC");
-}
-
-/* An operator who includes unproven keys has accepted that they may be revived. */
-static void note_sent(struct give_back *g, const struct batch_entry *e)
-{
-	struct give_back_work *w = g->work;
-
-	if (g->mode != GIVE_TO_MASTER || g->includes_unproven)
-		return;
-	e->group->lacks_key = e->existing < e->group->key_count;
-	e->group->may_be_revived = false;
-	*MEM_APPEND(w->sent, w->sent_count, w->sent_room) = (size_t)(e->group - g->plan->groups);
-}
-
-static void check_last_transaction(struct give_back *g)
-{
-	struct give_back_work *w = g->work;
-	unsigned new_kinds = w->doubt.kinds & ~g->plan->missed_kinds;
-
-	for (size_t i = 0; new_kinds != 0 && i < w->sent_count; i++) {
-		struct plan_group *group = &g->plan->groups[w->sent[i]];
-
-		group->may_be_revived =
-		    (plan_may_create(g->plan, group, give_server_now_ms(g)) & new_kinds) != 0;
-	}
-	w->sent_count = 0;
-}
-
 void give_batch_commit(struct give_back *g)
 {
 	struct give_batch *b = &g->work->batch;
 	bool any = false;
 
-	check_last_transaction(g);
 	if (b->error[0]) {
 		fail(g, b->error);
-		return;
-	}
-	g->plan->missed_kinds = g->work->doubt.kinds;
-	if (g->plan->missed_kinds != 0 && !g->work->survey.is_done) {
-		end_empty_transaction(g);
-		give_survey_begin(g, give_batch_next);
 		return;
 	}
 	for (size_t i = 0; i < b->count; i++) {
@@ -379,22 +303,18 @@ void give_batch_commit(struct give_back *g)
 			plan_leave(e->group, REASON_EXPIRY);
 		if (e->group->action == PLAN_GIVE) {
 			any = true;
-			note_sent(g, e);
 			continue;
 		}
 		rewrite_free(e->rewrite);
 		e->rewrite = NULL;
 	}
 	if (!any || g->mode == GIVE_TO_FILE) {
-		end_empty_transaction(g);
+		if (g->mode == GIVE_TO_MASTER)
+			send_name(g, GIVE_REQ_OTHER, "EXEC");
 		advance(g);
 		return;
 	}
 	queue_marker(g);
-	if (needs_samples(g->work)) {
-		b->sample_at = b->owner_count;
-		queue_sample(g);
-	}
 	send_slice(g);
 }
 
@@ -421,18 +341,6 @@ static void record_group_result(struct give_back *g, const struct batch_entry *e
 	}
 }
 
-static void read_samples(struct give_back *g, const struct reply *first, const struct reply *last)
-{
-	struct call_sample start = {0}, end = {0};
-
-	if (first->type == REPLY_STRING && call_sample_parse(&start, first->str, first->len) &&
-	    last->type == REPLY_STRING && call_sample_parse(&end, last->str, last->len))
-		conflict_tracker_note_own_calls(give_conflict_tracker(g), &start.counts,
-						&end.counts);
-	call_counts_done(&start.counts);
-	call_counts_done(&end.counts);
-}
-
 static void read_exec(struct give_back *g, const struct reply *reply)
 {
 	struct give_batch *b = &g->work->batch;
@@ -448,9 +356,6 @@ static void read_exec(struct give_back *g, const struct reply *reply)
 		for (size_t i = 0; i < b->count; i++)
 			if (b->entries[i].rewrite)
 				record_group_result(g, &b->entries[i]);
-		if (b->sample_at != 0 && b->sample_at < reply->element_count)
-			read_samples(g, reply->elements[b->sample_at],
-				     reply->elements[reply->element_count - 1]);
 		advance(g);
 	} else if (b->error[0]) {
 		fail(g, b->error);

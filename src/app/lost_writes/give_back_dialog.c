@@ -81,7 +81,7 @@ static void add_key(const struct give_back *g, size_t index, struct sheet *out)
 							 [PLAN_SAME] = "already gone"};
 	struct plan_row row = plan_row_at(g->plan, index);
 	char key[ARG_BYTES * 3], db[16] = "", last[COMMAND_BYTES] = "";
-	enum health health = plan_row_needs_attention(&row) ? HEALTH_WARNING : HEALTH_OK;
+	enum health health = row.reason != REASON_NONE ? HEALTH_WARNING : HEALTH_OK;
 	struct buffered_write w;
 
 	text_clean(key, sizeof(key), row.key.name.data, row.key.name.len);
@@ -134,23 +134,9 @@ static void add_reason(const struct give_back *g, enum plan_reason reason, struc
 
 	if (reason == REASON_UNPROVEN && g->unproven[0])
 		text_format(cause, sizeof(cause), ": %s", g->unproven);
-	else if (reason == REASON_DELETION)
-		text_format(cause, sizeof(cause), ": the new master %s", g->work->doubt.why);
 	sheet_line_add(out, reason == REASON_DAMAGED ? HEALTH_CRITICAL : HEALTH_WARNING, "",
 		       "%zu key%s, \"%s\": %s%s", keys, plural(keys), plan_reason_name(reason),
 		       plan_reason_text(reason), cause);
-}
-
-static void add_unproven(const struct give_back *g, struct sheet *out)
-{
-	size_t keys = g->plan->totals.unproven_keys;
-
-	if (keys == 0 || g->plan->includes_unproven || !write_set_is_undecided(give_set(g)))
-		return;
-	sheet_line_add(out, HEALTH_WARNING, "not proven", "%zu key%s; %s %s", keys, plural(keys),
-		       g->stage == GIVE_PLANNED ? GIVE_BACK_INCLUDE_KEY " or --anyway includes"
-						: "another give-back can include",
-		       keys == 1 ? "it" : "them");
 }
 
 static void add_plan(const struct give_back *g, struct sheet *out)
@@ -174,18 +160,27 @@ static void add_plan(const struct give_back *g, struct sheet *out)
 	for (enum plan_reason reason = 0; reason < PLAN_REASONS; reason++)
 		if (t->left_keys[reason] > 0)
 			add_reason(g, reason, out);
-	add_unproven(g, out);
 }
 
-static void add_inclusion(const struct give_back *g, struct sheet *out)
+static void add_replay_risks(const struct give_back *g, const struct write_set *s,
+			     struct sheet *out)
 {
-	bool may_revive = g->plan->missed_kinds != 0;
+	size_t undated = g->plan->totals.undated_keys;
 
-	sheet_line_add(out, HEALTH_WARNING, "risk", "%zu unproven key%s included: %s%s%s",
-		       g->unproven_keys, g->unproven_keys == 1 ? " is" : "s are",
-		       may_revive ? "data that a client has deleted may reappear" : "",
-		       may_revive && g->plan->lacks_end ? ", and " : "",
-		       g->plan->lacks_end ? "the old master's last writes are missing" : "");
+	sheet_line_add(
+	    out, HEALTH_WARNING, "risk",
+	    "these writes can undo later commands that had no effect on the new master, "
+	    "such as a lock's release, a DEL of a missing key or an SADD of an existing member");
+	if (s->facts.lost_bytes != 0)
+		sheet_line_add(
+		    out, HEALTH_WARNING, "risk",
+		    "the old master's last writes are missing, so a key may get an outdated value");
+	if (undated > 0)
+		sheet_line_add(
+		    out, HEALTH_WARNING, "risk",
+		    "%zu undated key%s may expire late: before Redis 7.0 TTLs are relative, "
+		    "and redoubt did not see when they were set",
+		    undated, plural(undated));
 }
 
 void give_back_add_risks(const struct give_back *g, struct sheet *out)
@@ -194,8 +189,8 @@ void give_back_add_risks(const struct give_back *g, struct sheet *out)
 
 	if (!s || g->stage != GIVE_PLANNED || g->planned == 0 || g->mode == GIVE_DISCARD)
 		return;
-	if (g->plan && g->plan->includes_unproven && g->unproven_keys > 0)
-		add_inclusion(g, out);
+	if (g->plan && g->plan->totals.writes[PLAN_GIVE] > 0)
+		add_replay_risks(g, s, out);
 	support_warning_add(out, g->app->model,
 			    &(struct action_context){.deployment_id = s->divergence.deployment_id,
 						     .group_id = s->divergence.group_id});
@@ -273,10 +268,10 @@ static void summarize_plan(const struct give_back *g, struct sheet_summary *s)
 		return;
 	if (g->mode == GIVE_DISCARD)
 		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL, "ALL KEPT WRITES");
-	else if (g->mode == GIVE_TO_MASTER && g->includes_unproven && g->unproven_keys > 0)
-		summary_set(s, SUMMARY_LOSS, HEALTH_WARNING, "unproven keys are included");
+	else if (g->mode == GIVE_TO_MASTER)
+		summary_set(s, SUMMARY_LOSS, HEALTH_WARNING, "later commands may be undone");
 	else
-		summary_set(s, SUMMARY_LOSS, HEALTH_OK, "no newer value is overwritten");
+		summary_set(s, SUMMARY_LOSS, HEALTH_OK, "none: no server is changed");
 	if (g->mode == GIVE_TO_MASTER)
 		summary_set(s, SUMMARY_CLIENTS, HEALTH_OK, "each key changes in one transaction");
 }

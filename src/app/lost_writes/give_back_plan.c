@@ -54,7 +54,6 @@ void give_plan_parse_info(struct give_back *g, const char *info)
 	w->options =
 	    (struct plan_options){.slot_of = d && d->kind == KIND_CLUSTER ? slot_of_key : NULL,
 				  .has_gap = write_set_has_gap(s),
-				  .lacks_end = s->facts.lost_bytes != 0,
 				  .target_is_older = target && source && is_older(target, source)};
 	w->target = (struct rewrite_target){
 	    .now_ms = give_server_now_ms(g),
@@ -70,31 +69,20 @@ void give_plan_begin(struct give_back *g)
 {
 	if (g->work->job || g->work->draft)
 		return;
-	give_request_sample(g, GIVE_REQ_SAMPLE);
 	give_send(g, GIVE_REQ_INFO, 0, 1, (struct command_arg[]){arg_of("INFO")});
 }
 
 /* --- key groups ------------------------------------------------------------------------------- */
 
-void give_plan_apply_choices(struct give_back *g)
-{
-	const struct plan_totals *t = &g->plan->totals;
-	bool can_give;
-
-	plan_include_unproven(g->plan, g->includes_unproven && g->mode == GIVE_TO_MASTER);
-	plan_summarize(g->plan);
-	can_give = t->writes[PLAN_GIVE] > 0 || t->writes[PLAN_LEAVE] == 0;
-	g->unproven_keys = t->unproven_keys;
-	if (g->stage == GIVE_CHECKING || g->stage == GIVE_PLANNED)
-		g->planned = can_give ? t->writes[PLAN_GIVE] + t->writes[PLAN_SAME] : 0;
-}
-
 static void present_plan(struct give_back *g)
 {
 	const struct plan_totals *t = &g->work->draft->totals;
+	bool can_give;
 
 	g->plan = g->work->draft;
-	give_plan_apply_choices(g);
+	plan_summarize(g->plan);
+	can_give = t->writes[PLAN_GIVE] > 0 || t->writes[PLAN_LEAVE] == 0;
+	g->planned = can_give ? t->writes[PLAN_GIVE] + t->writes[PLAN_SAME] : 0;
 	g->before = t->writes[PLAN_GIVEN];
 	if (g->before > 0 && t->writes[PLAN_GIVE] + t->writes[PLAN_LEAVE] == 0) {
 		write_set_change_state(give_set(g), LOST_WRITES_RESTORED, 0, "");
@@ -105,16 +93,10 @@ static void present_plan(struct give_back *g)
 				 g->before + g->planned);
 		return;
 	}
-	if (t->writes[PLAN_GIVE] == 0 && t->writes[PLAN_LEAVE] > 0)
+	if (!can_give)
 		g->mode = GIVE_TO_FILE;
 	g->stage = GIVE_PLANNED;
 	app_redraw(g->app);
-}
-
-static void check_again(struct give_back *g)
-{
-	g->work->checked = 0;
-	ev_timer_start(g->app->loop, &g->work->check_more);
 }
 
 static void check_more(struct ev_loop *loop, ev_timer *timer, int events)
@@ -135,8 +117,6 @@ static void check_more(struct ev_loop *loop, ev_timer *timer, int events)
 	}
 	if (w->checked < w->draft->group_count)
 		ev_timer_start(loop, timer);
-	else if (w->doubt.kinds != 0 && !w->survey.is_done)
-		give_survey_begin(g, check_again);
 	else
 		present_plan(g);
 }
@@ -164,7 +144,6 @@ static void on_plan_built(void *data)
 	struct give_back *g = data;
 
 	g->work->job = NULL;
-	g->work->draft->missed_kinds = g->work->doubt.kinds;
 	ev_timer_init(&g->work->check_more, check_more, 0., 0.);
 	g->work->check_more.data = g;
 	ev_timer_start(g->app->loop, &g->work->check_more);
@@ -189,5 +168,4 @@ void give_plan_free(struct give_back *g)
 {
 	ev_timer_stop(g->app->loop, &g->work->check_more);
 	plan_free(g->work->draft);
-	free(g->work->sent);
 }

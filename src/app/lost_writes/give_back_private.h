@@ -17,10 +17,6 @@
  * index of the batch entry that the command was sent for. */
 enum give_request {
 	GIVE_REQ_INFO,
-	GIVE_REQ_SAMPLE,    /* INFO with commandstats */
-	GIVE_REQ_PRESENCE,  /* the survey's EXISTS, HEXISTS, SISMEMBER and ZSCORE */
-	GIVE_REQ_SLICE_END, /* PING after a part of the survey */
-	GIVE_REQ_IGNORED,
 	GIVE_REQ_OTHER,  /* a command for the batch as a whole; only an error reply matters */
 	GIVE_REQ_WATCH,  /* SELECT, WATCH and EXISTS */
 	GIVE_REQ_LIMIT,  /* BITFIELD, to test proto-max-bulk-len */
@@ -39,7 +35,6 @@ struct batch_entry {
 	struct plan_group *group;
 	struct rewrite *rewrite;
 	size_t commands; /* number of commands queued for this key group */
-	size_t existing; /* number of its keys that the new master has */
 	bool has_failed; /* a command of this key group returned an error */
 	/* State of the queries for the expiry of hash fields on the new master
 	 * (give_back_probe.c). */
@@ -57,23 +52,12 @@ struct give_batch {
 	size_t end; /* index in plan.groups at which the next batch begins */
 	struct buf marker;
 	bool is_sending;
-	/* Position in the transaction of the first of two samples, which enclose the groups'
-	 * commands. 0: there are none. */
-	size_t sample_at;
 	size_t next_entry; /* index in `entries` of the next key group to send */
 	/* For each command in the transaction, the index in `entries` of its key group. SIZE_MAX
 	 * for SELECT and the marker commands, which belong to no group. */
 	size_t *owners;
 	size_t owner_count, owner_room;
 	char error[160]; /* the first fatal error reply, or "" */
-};
-
-/* Progress of the queries for keys and members that the new master lacks. */
-struct give_survey {
-	uint32_t next_key;
-	size_t next_write, next_member;
-	bool is_done;
-	void (*done)(struct give_back *g);
 };
 
 struct give_back_work {
@@ -94,11 +78,6 @@ struct give_back_work {
 	struct plan_options options;
 	struct rewrite_target target;
 	int64_t clock_ahead_ms; /* the new master's clock minus redoubt's monotonic clock */
-	/* The new master's latest commandstats, and the deletions that may have found nothing. */
-	struct call_sample sample;
-	bool has_sample;
-	struct deletion_doubt doubt;
-	struct give_survey survey;
 	/* State for building the plan. */
 	const struct write_buffer *buffer;
 	const struct key_rules *rules;
@@ -111,9 +90,6 @@ struct give_back_work {
 	/* Numbers of aborted transactions in a row, and of lost connections in a row. */
 	int aborts, disconnects;
 	struct give_batch batch;
-	/* Indexes in plan.groups of the last transaction, until the next check for deletions. */
-	size_t *sent;
-	size_t sent_count, sent_room;
 	struct background_job *job;
 	int save_error;
 };
@@ -136,7 +112,6 @@ void give_send(struct give_back *g, enum give_request request, size_t entry, siz
  * connection. */
 void give_disconnect(struct give_back *g);
 void give_select(struct give_back *g, enum give_request request, size_t entry, int db);
-void give_request_sample(struct give_back *g, enum give_request request);
 
 /* Starts to make the plan by sending INFO to the new master (give_back_plan.c). */
 void give_plan_begin(struct give_back *g);
@@ -145,8 +120,6 @@ void give_plan_parse_info(struct give_back *g, const char *info);
 /* Builds the give-back plan. Call it once the conflict tracker has caught up with the new master,
  * with a NULL `tracker_error`. If the tracker cannot catch up, `tracker_error` is the reason. */
 void give_plan_build(struct give_back *g, const char *tracker_error);
-/* Applies the operator's choices of mode and of unproven keys to the plan. */
-void give_plan_apply_choices(struct give_back *g);
 void give_plan_free(struct give_back *g);
 
 /* Starts the next batch of lost writes, or finishes if none is left. A batch is applied to the new
@@ -164,12 +137,6 @@ void give_batch_clear(struct give_batch *b);
 void give_probe_send(struct give_back *g, size_t entry);
 void give_probe_reply(struct give_back *g, enum give_request request, struct batch_entry *e,
 		      const struct reply *reply);
-
-/* Sets plan_key.creates for the keys that can be given back, then calls `done`
- * (give_back_survey.c). */
-void give_survey_begin(struct give_back *g, void (*done)(struct give_back *g));
-void give_survey_reply(struct give_back *g, enum give_request request, size_t entry,
-		       const struct reply *reply);
 
 /* Starts to save the lost writes to files (give_back_save.c). */
 void give_save_begin(struct give_back *g);

@@ -154,9 +154,7 @@ void give_probe_reply(struct give_back *g, enum give_request request, struct bat
 {
 	bool is_safe = true;
 
-	if (request == GIVE_REQ_WATCH && reply->type == REPLY_INTEGER)
-		e->existing += (size_t)reply->integer;
-	else if (request == GIVE_REQ_TTL)
+	if (request == GIVE_REQ_TTL)
 		is_safe = reply->type == REPLY_INTEGER && reply->integer < 0;
 	else if (request == GIVE_REQ_FIELD)
 		is_safe = read_field(g, e, reply);

@@ -96,7 +96,6 @@ static void mirror_state(struct give_back *g, const struct dialog_state *state)
 	g->to = state->to;
 	g->planned = state->planned;
 	g->given = state->given;
-	g->unproven_keys = state->unproven_keys;
 	g->stopping = state->stopping;
 	if (state->stage != g->stage)
 		give_end(g, state->stage, "%s", state->outcome);

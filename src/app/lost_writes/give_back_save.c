@@ -1,5 +1,5 @@
-/* Saves lost writes to two files with mode 0600: one with the writes that are safe to apply, and
- * one with the writes that need a review. */
+/* Saves lost writes to two files with mode 0600: one with the writes that a give-back would apply,
+ * and one with the skipped writes, which need a review. */
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -178,22 +178,23 @@ static void add_path(struct buf *out, const char *before, const struct buf *path
 static void on_saved(void *data)
 {
 	struct give_back *g = data;
-	const struct buf *safe = &g->files[0], *review = &g->files[1];
+	const struct buf *unchanged = &g->files[0], *review = &g->files[1];
 	struct buf text = BUF_INIT;
 
 	g->work->job = NULL;
 	if (g->work->save_error != 0) {
-		add_path(&text, "", review->len > 0 ? review : safe);
+		add_path(&text, "", review->len > 0 ? review : unchanged);
 		give_end(g, GIVE_FAILED, "%s could not be written: %s", text.data,
 			 strerror(g->work->save_error));
 		buf_free(&text);
 		return;
 	}
-	if (safe->len > 0)
-		add_path(&text, "Saved to ", safe);
+	if (unchanged->len > 0)
+		add_path(&text, "Saved to ", unchanged);
 	if (review->len > 0)
 		add_path(&text,
-			 safe->len > 0 ? "; the rest, for review, to " : "Saved for review to ",
+			 unchanged->len > 0 ? "; the rest, for review, to "
+					    : "Saved for review to ",
 			 review);
 	give_settle_rest(g, LOST_WRITES_SAVED);
 	give_end(g, GIVE_DONE, "%s", text.len > 0 ? text.data : "There was nothing to save");

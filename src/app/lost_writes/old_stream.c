@@ -25,6 +25,7 @@
 #define BACKOFF_MS     30000 /* doubles each time the reader is too slow */
 #define BACKOFF_MAX_MS 600000
 #define DATES_MAX      4096
+#define UNDATED_MS     2500 /* a write whose time is less certain than this is undated */
 #define HEAD_START_MS  1500 /* others see the same evidence within one default poll interval */
 
 /* --- offsets reported by servers -------------------------------------------------------------- */
@@ -45,22 +46,25 @@ void old_stream_record_offset(struct old_stream *s, int64_t offset)
 }
 
 /* Dropping a date makes the writes before it seem later, never earlier. */
-static void record_date(struct old_stream *s, const struct info_facts *f)
+static void record_date(struct old_stream *s, int64_t offset, int64_t wall_ms)
 {
 	const struct node *n = model_node(s->app->model, s->node_id);
+	struct stream_date *last = s->date_count > 0 ? &s->dates[s->date_count - 1] : NULL;
 
-	if (!n || node_version_from(n, 7, 0) ||
-	    (s->date_count > 0 && s->dates[s->date_count - 1].offset >= f->master_repl_offset))
+	if (last && last->offset == offset)
+		last->last_wall_ms = max_i64(last->last_wall_ms, wall_ms);
+	if (!n || node_version_from(n, 7, 0) || (last && last->offset >= offset))
 		return;
 	if (s->date_count == DATES_MAX)
 		memmove(s->dates, s->dates + 1, --s->date_count * sizeof(*s->dates));
 	*MEM_APPEND(s->dates, s->date_count, s->date_room) =
-	    (struct stream_date){f->master_repl_offset, clock_wall_ms()};
+	    (struct stream_date){offset, wall_ms, wall_ms};
 }
 
 /* A demoted master keeps its replication id, offset and keys until it loads the new master's
  * data. */
-static void handle_info(struct old_stream *s, const struct info_facts *f, int only_db)
+static void handle_info(struct old_stream *s, const struct info_facts *f, int only_db,
+			int64_t age_ms)
 {
 	if (strcmp(f->replid2, s->replid) == 0 && f->second_repl_offset > s->reached) {
 		s->reached = f->second_repl_offset - 1;
@@ -71,14 +75,14 @@ static void handle_info(struct old_stream *s, const struct info_facts *f, int on
 	if (f->master_repl_offset >= s->reached)
 		s->is_final = f->role == ROLE_REPLICA;
 	old_stream_record_offset(s, f->master_repl_offset);
-	record_date(s, f);
+	record_date(s, f->master_repl_offset, clock_wall_ms() - age_ms);
 	if (s->buffer && only_db != STREAM_DB_UNKNOWN && f->loading != 1)
 		write_buffer_record_only_db(s->buffer, f->master_repl_offset, only_db);
 }
 
 static void on_info(const struct tail_info *info, void *owner)
 {
-	handle_info(owner, info->facts, db_proof_only_db(info->text, info->len));
+	handle_info(owner, info->facts, db_proof_only_db(info->text, info->len), 0);
 }
 
 /* --- choosing the start offset ---------------------------------------------------------------- */
@@ -181,6 +185,16 @@ static void jump_to(struct old_stream *s, int64_t offset)
 		write_buffer_set_first_db(s->buffer, 0);
 }
 
+/* Stores bytes that were written by wall_ms, and after the first `earlier` dates. */
+static bool store_dated(struct old_stream *s, const char *data, size_t len, size_t earlier,
+			int64_t wall_ms)
+{
+	bool is_dated = earlier > 0 && wall_ms - s->dates[earlier - 1].last_wall_ms <= UNDATED_MS;
+
+	write_buffer_set_undated(s->buffer, !is_dated);
+	return write_buffer_feed(s->buffer, data, len, wall_ms);
+}
+
 /* Stores the bytes that end before s->next. Those from the backlog are dated by the first poll that
  * followed them, so that a relative TTL does not start again. */
 static bool store_bytes(struct old_stream *s, const char *data, size_t len)
@@ -191,12 +205,12 @@ static bool store_bytes(struct old_stream *s, const char *data, size_t len)
 
 		if (part <= 0)
 			continue;
-		if (!write_buffer_feed(s->buffer, data, (size_t)part, s->dates[i].wall_ms))
+		if (!store_dated(s, data, (size_t)part, i, s->dates[i].wall_ms))
 			return false;
 		data += part;
 		len -= (size_t)part;
 	}
-	return write_buffer_feed(s->buffer, data, len, clock_wall_ms());
+	return store_dated(s, data, len, s->date_count, clock_wall_ms());
 }
 
 static bool on_data(const char *data, size_t len, void *owner)
@@ -337,7 +351,8 @@ void old_stream_tick(struct old_stream *s, int64_t now_ms)
 	if (n && n->info_at_ms != s->info_at_ms) {
 		s->info_at_ms = n->info_at_ms;
 		handle_info(s, &n->info,
-			    n->info.keys > 0 && n->info.last_database == 0 ? 0 : STREAM_DB_UNKNOWN);
+			    n->info.keys > 0 && n->info.last_database == 0 ? 0 : STREAM_DB_UNKNOWN,
+			    clock_mono_ms() - n->info_at_ms);
 	}
 	if (s->has_ended || s->is_full)
 		old_stream_close(s, s->why);

@@ -25,9 +25,10 @@ struct stream_gap {
 	int64_t end, bytes;
 };
 
-/* A poll found the master's stream at `offset`, so the bytes up to it were written by wall_ms. */
+/* Polls found the master's stream at `offset` from wall_ms to last_wall_ms. The bytes up to it were
+ * written before that period, and all others after it. */
 struct stream_date {
-	int64_t offset, wall_ms;
+	int64_t offset, wall_ms, last_wall_ms;
 };
 
 struct old_stream {

@@ -52,7 +52,8 @@ TABLE = [
                            value="{new}")]),
     (scenes.replaced_node, [Row("forget", "CLUSTER FORGET", [PLAN, *USUAL], "{replica}", never_ends=True)]),
     (scenes.lost_writes, [
-        Row("give-back", "SET order", [*USUAL, PLAN, Option("--give-back {master}", asks_dashboard=True)])]),
+        Row("give-back", "SET order",
+            [*USUAL, PLAN, Option("--give-back {master}", asks_dashboard=True, needs_anyway=True)])]),
     (scenes.unread_lost_writes, [Row("give-back", "", [Dismissal("--give-back {master}")])]),
     (scenes.replica_of_itself, [Row("repair", "REPLICAOF", [*USUAL, PLAN, Option("--repair mymaster")])]),
     (scenes.open_slot, [Row("close-slot", "CLUSTER SETSLOT", [*USUAL, PLAN], "{spare}")]),

@@ -208,10 +208,12 @@ class OtherMode(Keys):
 
 
 class Option:
-    """A command line, with a typed confirmation and with --yes. `asks_dashboard`: a running redoubt does the work."""
+    """A command line, with a typed confirmation and with --yes. `asks_dashboard`: a running redoubt does the work.
+    `needs_anyway`: --yes alone must change nothing."""
 
-    def __init__(self, name, asks_dashboard=False):
+    def __init__(self, name, asks_dashboard=False, needs_anyway=False):
         self.name, self.asks_dashboard = name, asks_dashboard
+        self.yes = ["--yes"] + ["--anyway"] * needs_anyway
 
     def check(self, row, scene):
         writer, arguments = scene.writer, self.name.format(**scene.writer.names).split()
@@ -228,11 +230,14 @@ class Option:
             status, output = writer.run(arguments, answer)
             assert status == EXIT_UNCONFIRMED, f"status {status} after a wrong answer: {output}"
 
-        in_parallel(check_read_only, list(itertools.product(pairs, ([], ["--yes"]))))
+        in_parallel(check_read_only, list(itertools.product(pairs, ([], self.yes))))
         # A dashboard serves one such command at a time.
         list((map if self.asks_dashboard else in_parallel)(check_wrong, WRONG_ANSWERS))
+        if "--anyway" in self.yes:
+            status, output = writer.run(arguments + ["--yes"], str)
+            assert status != 0 and "--anyway" in output, f"status {status} without --anyway: {output}"
         writer.assert_no_change()
-        for yes in ([], ["--yes"]):
+        for yes in ([], self.yes):
             writer.recorder.changes.clear()
             writer.run(arguments + yes, str)
             writer.wait_for_change(row.sends)

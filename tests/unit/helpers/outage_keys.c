@@ -108,7 +108,7 @@ static void run_queued(struct client *k, struct buf *out)
 		const char *line = strsep(&rest, "\n"), *error = ruled_reply(line, true);
 
 		buf_addf(&replies, "%s\r\n", error ? error : "+OK");
-		if (!error && !text_starts_with(line, "INFO "))
+		if (!error)
 			buf_addf(&writes, "%s|", line);
 	}
 	buf_addf(out, "*%d\r\n%s", count, buf_str(&replies));
@@ -152,12 +152,15 @@ static bool is(const struct rig_command *c, const char *name)
 static const char *default_reply(const struct rig_command *c)
 {
 	static const char *const replies[][2] = {
-	    {"UNWATCH", "+OK"},       {"WATCH", "+OK"},
-	    {"SELECT", "+OK"},        {"EXISTS", ":0"},
-	    {"HEXISTS", ":0"},        {"SISMEMBER", ":0"},
-	    {"ZSCORE", "$-1"},        {"PTTL", ":-1"},
-	    {"BITFIELD", "*1\r\n:0"}, {"HPEXPIRETIME", "*1\r\n:-1"},
-	    {"HLEN", ":0"},           {"HSCAN", "*2\r\n$1\r\n0\r\n*0"},
+	    {"UNWATCH", "+OK"},
+	    {"WATCH", "+OK"},
+	    {"SELECT", "+OK"},
+	    {"EXISTS", ":0"},
+	    {"PTTL", ":-1"},
+	    {"BITFIELD", "*1\r\n:0"},
+	    {"HPEXPIRETIME", "*1\r\n:-1"},
+	    {"HLEN", ":0"},
+	    {"HSCAN", "*2\r\n$1\r\n0\r\n*0"},
 	};
 
 	for (size_t i = 0; i < sizeof(replies) / sizeof(replies[0]); i++)

@@ -272,36 +272,10 @@ void client_write_many(int server, const char *prefix, int count, int value_byte
 
 /* --- the rig's hooks -------------------------------------------------------------------------- */
 
-/* A server has called every command in its stream. */
-static void add_commandstats(int server)
-{
-	static const char *const names[] = {"DEL", "HDEL", "LPOP", "PEXPIREAT"};
-	const struct outage_server *s = &rig.o.servers[server];
-	const struct replid_stream *h = find_history(s->memory.replid);
-	size_t len = h && (int)h->bytes.len >= s->memory.offset ? (size_t)s->memory.offset : 0;
-
-	update_backlog(server);
-	buf_addf(&infos[server], "# Commandstats\r\n%s",
-		 streams.stats[server] ? streams.stats[server] : "");
-	for (size_t i = 0; len > 0 && i < sizeof(names) / sizeof(names[0]); i++) {
-		const char *at = h->bytes.data, *end = at + len;
-		int calls = i == 0 ? streams.missed_dels[server] : 0;
-		char word[20];
-
-		text_format(word, sizeof(word), "\n%s\r", names[i]);
-		for (; (at = memmem(at, (size_t)(end - at), word, strlen(word))); at++)
-			calls++;
-		buf_addf(&infos[server], "cmdstat_%s:calls=%d\r\n", names[i], calls);
-	}
-	rig.servers[server].info = buf_str(&infos[server]);
-}
-
 static bool serve(struct rig_command *c)
 {
 	if (c->server >= rig.o.count)
 		return false;
-	if (strcmp(c->line, "INFO all") == 0 || text_starts_with(c->line, "INFO server stats "))
-		add_commandstats(c->server);
 	if (strcmp(c->argv[0], "PSYNC") != 0)
 		return serve_claim(c) || keys_serve(c);
 	psync(c);

@@ -11,15 +11,13 @@
 #include "outage_rig.h"
 
 struct streams {
-	int backlog_bytes;                 /* 1 MB at first */
-	const char *info[OUTAGE_MEMBERS];  /* in place of rig_server.info */
-	bool is_stalled[OUTAGE_MEMBERS];   /* it sends its readers nothing */
-	void (*on_tick)(void);             /* in place of rig.on_tick */
-	void (*before_exec)(void);         /* a client's last chance to abort a transaction */
-	bool drops_exec_reply;             /* once: the connection closes after a transaction */
-	const char *stats[OUTAGE_MEMBERS]; /* more lines of commandstats */
-	int missed_dels[OUTAGE_MEMBERS];   /* calls of DEL that found no key */
-	int transactions;                  /* that were executed */
+	int backlog_bytes;                /* 1 MB at first */
+	const char *info[OUTAGE_MEMBERS]; /* in place of rig_server.info */
+	bool is_stalled[OUTAGE_MEMBERS];  /* it sends its readers nothing */
+	void (*on_tick)(void);            /* in place of rig.on_tick */
+	void (*before_exec)(void);        /* a client's last chance to abort a transaction */
+	bool drops_exec_reply;            /* once: the connection closes after a transaction */
+	int transactions;                 /* that were executed */
 };
 
 extern struct streams streams;

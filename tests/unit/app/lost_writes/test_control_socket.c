@@ -38,11 +38,12 @@ static void the_command_line_lists_and_gives_back(void **state)
 	rig_run("--give-back 127.0.0.1:7003 --dry-run");
 	rig_run("--give-back other --yes");
 	rig_run("--give-back mymaster");
-	rig_run("--give-back mymaster --yes --read-only");
+	rig_run("--give-back mymaster --yes --anyway --read-only");
+	assert_int_equal(rig_run("--give-back mymaster --yes"), EXIT_REFUSED);
 	run_and_type("--give-back mymaster", "yes");
 	assert_int_equal(streams.transactions, 0);
 	run_and_type("--give-back 127.0.0.1:7002", "mymaster");
-	rig_run("--give-back mymaster --yes");
+	rig_run("--give-back mymaster --yes --anyway");
 	assert_int_equal(streams.transactions, 1);
 	rig.targets = "127.0.0.1:7099";
 	rig_run("--lost-writes");
@@ -53,11 +54,11 @@ static void the_command_line_lists_and_gives_back(void **state)
 	scenario(KIND_CLUSTER, "all go back, as JSON");
 	p = dashboard("");
 	lose_writes_quietly("SET a 1");
-	assert_int_equal(rig_run("--give-back 127.0.0.1:7001 --yes --format json"), 0);
+	assert_int_equal(rig_run("--give-back 127.0.0.1:7001 --yes --anyway --format json"), 0);
 
 	keep("the new master refuses", "");
 	keys_reply("SET a *", "-OOM command not allowed");
-	rig_run("--give-back mymaster --yes");
+	rig_run("--give-back mymaster --yes --anyway");
 
 	scenario(KIND_SENTINEL, "a command without keys");
 	p = dashboard("");
@@ -69,7 +70,7 @@ static void the_command_line_lists_and_gives_back(void **state)
 	p = dashboard("");
 	rig_refuse(OLD, "PSYNC *", "NOPERM no permission");
 	lose_writes_quietly("SET a 1");
-	rig_run("--give-back mymaster --yes");
+	rig_run("--give-back mymaster --yes --anyway");
 	run_and_type("--give-back mymaster", "mymaster");
 	note_sets(p);
 	scenarios_end("command_line");
@@ -83,6 +84,7 @@ static void requests_are_checked(void **state)
 	    "stop",
 	    "unknown text",
 	    "known",
+	    "give text mymaster",
 	    "master text mymaster",
 	    "master text other",
 	    "list text no:port",
@@ -114,7 +116,7 @@ static void clients_are_limited_in_number_and_time(void **state)
 	keep("several clients", "");
 	rig_note("the dashboard's operator closes the give-back");
 	fd = control_connect(p);
-	dprintf(fd, "give\ttext\tmymaster\n");
+	dprintf(fd, "give-anyway\ttext\tmymaster\n");
 	rig_pass(1000);
 	control_discard_replies(fd);
 	close_give_back(p);
@@ -160,7 +162,7 @@ static void a_give_back_ends_with_its_client(void **state)
 		p = dashboard("");
 		lose_writes_quietly(writes.data);
 		fd = control_connect(p);
-		dprintf(fd, "give\tjson\tmymaster\n");
+		dprintf(fd, "give-anyway\tjson\tmymaster\n");
 		RIG_UNTIL(p->app->give_back && p->app->give_back->stage == GIVE_PLANNED, 5000);
 		rig_pass(300);
 		control_discard_replies(fd);

@@ -270,7 +270,6 @@ static void only_a_gapless_stream_proves_that_a_key_is_unchanged(void **state)
 	rig_pass(3000);
 	client_write(OTHER, "SET c 2");
 	open_give_back(p);
-	give_back_include_unproven(p->app, true);
 	confirm_give_back(p, GIVE_TO_MASTER);
 
 	keep(KIND_SENTINEL, "a second failover undoes a change", "SET a 1|SET b 1");
@@ -297,119 +296,81 @@ static void only_a_gapless_stream_proves_that_a_key_is_unchanged(void **state)
 	scenarios_end("conflicts");
 }
 
-#define CREATING_WRITES "SET new 1|INCR old|HSET hash new 1|HSET fields old 1|SET brief 1|DEL brief"
-
-/* The new master has all keys but `new`, and the field `old`. */
-static void keep_creating_writes(enum deployment_kind kind, const char *heading)
+static bool dialog_has_risk(const char *words)
 {
-	keep(kind, heading, CREATING_WRITES);
-	keys_reply("EXISTS old", ":1");
-	keys_reply("EXISTS hash", ":1");
-	keys_reply("EXISTS fields", ":1");
-	keys_reply("HEXISTS fields old", ":1");
+	struct sheet *s = mem_alloc(sizeof(*s));
+	bool is_found = false;
+
+	give_back_fill_dialog(p->app, s);
+	for (size_t i = 0; i < s->line_count; i++)
+		is_found |= s->lines[i].health == HEALTH_WARNING && strstr(s->lines[i].text, words);
+	free(s);
+	return is_found;
 }
 
-static void expect_unproven_keys(size_t count)
-{
-	open_give_back(p);
-	assert_int_equal(p->app->give_back->unproven_keys, count);
-	close_give_back(p);
-}
+#define JOB_WRITES "RPOP queue|HSET unacked 1 job|SET lock token"
 
-static void miss_a_deletion(void)
-{
-	streams.missed_dels[NEW]++;
-	streams.before_exec = NULL;
-}
-
-static void a_deletion_that_found_nothing_makes_new_keys_unproven(void **state)
+static void applying_is_a_choice_for_all_keys(void **state)
 {
 	(void)state;
-	keep_creating_writes(KIND_SENTINEL,
-			     "DEL found nothing; the operator includes the key later");
-	miss_a_deletion();
-	open_and_confirm(GIVE_TO_MASTER);
-	assert_int_equal(newest_set(p)->facts.left, 1);
-	open_give_back(p);
-	confirm_give_back(p, GIVE_TO_MASTER);
-	give_back_include_unproven(p->app, true);
-	note_give_back(p);
-	confirm_give_back(p, GIVE_TO_MASTER);
-	assert_int_equal(newest_set(p)->facts.left, 0);
+	keep(KIND_SENTINEL, "a script needs --anyway", JOB_WRITES);
+	assert_int_equal(rig_run("--give-back mymaster --dry-run"), 0);
+	assert_int_equal(rig_run("--give-back mymaster --yes"), EXIT_REFUSED);
+	assert_int_equal(rig_run("--give-back mymaster --yes --format json"), EXIT_REFUSED);
+	assert_int_equal(streams.transactions, 0);
+	assert_int_equal(rig_run("--give-back mymaster --yes --anyway"), 0);
+	assert_int_equal(streams.transactions, 1);
 
-	keep_creating_writes(KIND_SENTINEL, "the safe file never has an unproven key");
-	miss_a_deletion();
-	await_plan(p);
-	give_back_include_unproven(p->app, true);
-	confirm_give_back(p, GIVE_TO_FILE);
-	note_saved_files("");
-
-	keep_creating_writes(KIND_SENTINEL, "from a script, and from another dashboard");
-	streams.stats[NEW] = "cmdstat_hdel:calls=1\r\n";
-	rig_run("--give-back mymaster --dry-run");
-	rig_run("--give-back mymaster --dry-run --anyway");
-	rig_run("--give-back mymaster --yes");
+	keep(KIND_SENTINEL, "another dashboard states the risk too", JOB_WRITES);
 	p = dashboard("");
 	rig_pass(3000);
 	open_give_back(p);
-	give_back_include_unproven(p->app, true);
-	rig_pass(1000);
-	note_give_back(p);
+	assert_true(dialog_has_risk("had no effect"));
 	confirm_give_back(p, GIVE_TO_MASTER);
-	assert_int_equal(streams.transactions, 2);
-
-	keep_creating_writes(KIND_SENTINEL, "the deletion follows the dialog");
-	await_plan(p);
-	miss_a_deletion();
-	confirm_give_back(p, GIVE_TO_MASTER);
-	assert_int_equal(newest_set(p)->facts.left, 1);
-
-	keep_many("it comes between two transactions", 250, 1);
-	streams.before_exec = miss_a_deletion;
-	await_plan(p);
-	confirm_give_back(p, GIVE_TO_MASTER);
-	assert_int_equal(newest_set(p)->facts.left, 50);
-	assert_int_equal(give_back_revived(p->app->give_back), 200);
-
-	keep_creating_writes(KIND_SENTINEL, "it comes just before the last transaction");
-	streams.before_exec = miss_a_deletion;
-	await_plan(p);
-	confirm_give_back(p, GIVE_TO_MASTER);
-	assert_int_equal(give_back_revived(p->app->give_back), 1);
-
-	keep_creating_writes(KIND_SENTINEL, "and the reply to that EXEC is lost");
-	streams.before_exec = miss_a_deletion;
-	streams.drops_exec_reply = true;
-	rig_run("--give-back mymaster --yes");
-	scenarios_end("deletions");
+	assert_int_equal(streams.transactions, 1);
+	scenarios_end("choice");
 }
 
-static void only_complete_statistics_rule_out_a_deletion(void **state)
+static void expect_undated_keys(size_t count)
+{
+	demote();
+	RIG_UNTIL(has_state(p, LOST_WRITES_ALL_KEPT), 10000);
+	open_give_back(p);
+	assert_int_equal(p->app->give_back->plan->totals.undated_keys, count);
+	assert_int_equal(dialog_has_risk("expire late"), count > 0);
+	close_give_back(p);
+	assert_int_equal(rig_run("--give-back mymaster --yes --anyway"), 0);
+}
+
+static void replace_redis_6(const char *heading)
+{
+	scenario(KIND_SENTINEL, heading);
+	rig.o.is_redis_6 = true;
+}
+
+static void a_ttl_from_out_of_sight_is_undated(void **state)
 {
 	(void)state;
-	keep_creating_writes(KIND_SENTINEL, "the statistics were reset");
-	streams.stats[NEW] = "cmdstat_config|resetstat:calls=1\r\n";
-	expect_unproven_keys(2);
+	replace_redis_6("redoubt starts after the write");
+	promote();
+	client_write(OLD, "SET lock 1 PX 90000|SET kept 1 PX 90000|PERSIST kept|SET plain 1|"
+			  "SETEX from 90 1|RENAME from to|PEXPIREAT plain 32503680000001");
+	rig_pass(4000);
+	p = dashboard("");
+	rig_pass(3000);
+	expect_undated_keys(3);
 
-	keep_creating_writes(KIND_SENTINEL, "commandstats are denied");
-	rig_refuse(NEW, "INFO * commandstats", "NOPERM no permission");
-	expect_unproven_keys(2);
-
-	FOR_EACH_KIND(kind)
-	{
-		scenario(kind, "deletions before and after the failover have found their keys");
-		p = dashboard("");
-		client_write(OLD, "SET a 1|DEL a|SET b 1|DEL b");
-		lose_writes("SET new 1");
-		client_write(NEW, "SET c 1|DEL c");
-		expect_unproven_keys(0);
-		miss_a_deletion();
-		expect_unproven_keys(1);
-	}
-	scenarios_end("deletion_evidence");
+	replace_redis_6("redoubt watches an idle master before the write");
+	p = dashboard("");
+	promote();
+	rig_pass(5000);
+	client_write(OLD, "SET lock 1 PX 90000");
+	rig_pass(2000);
+	expect_undated_keys(0);
+	scenarios_end("undated");
 }
 
-static void only_a_missing_end_of_the_stream_can_be_overridden(void **state)
+static void a_missing_end_is_a_risk_and_a_gap_is_final(void **state)
 {
 	(void)state;
 	scenario(KIND_SENTINEL, "the old master's last write never arrives");
@@ -423,12 +384,13 @@ static void only_a_missing_end_of_the_stream_can_be_overridden(void **state)
 	demote();
 	RIG_UNTIL(has_state(p, LOST_WRITES_PARTLY_GONE), 10000);
 	client_write(NEW, "SET b 2");
-	expect_unproven_keys(1);
+	open_give_back(p);
+	assert_true(dialog_has_risk("last writes are missing"));
+	close_give_back(p);
 	rig_run("--give-back mymaster --yes");
 	assert_int_equal(streams.transactions, 0);
 	rig_run("--give-back mymaster --yes --anyway");
 	assert_int_equal(streams.transactions, 1);
-	expect_unproven_keys(0);
 
 	scenario(KIND_SENTINEL, "earlier writes are missing");
 	streams.backlog_bytes = 16384;
@@ -545,9 +507,9 @@ int main(void)
 	    SCENARIOS(a_refusal_affects_one_key_or_ends_the_give_back),
 	    SCENARIOS(the_new_master_is_asked_about_expiry),
 	    SCENARIOS(only_a_gapless_stream_proves_that_a_key_is_unchanged),
-	    SCENARIOS(a_deletion_that_found_nothing_makes_new_keys_unproven),
-	    SCENARIOS(only_complete_statistics_rule_out_a_deletion),
-	    SCENARIOS(only_a_missing_end_of_the_stream_can_be_overridden),
+	    SCENARIOS(applying_is_a_choice_for_all_keys),
+	    SCENARIOS(a_ttl_from_out_of_sight_is_undated),
+	    SCENARIOS(a_missing_end_is_a_risk_and_a_gap_is_final),
 	    SCENARIOS(the_new_master_may_fail),
 	    SCENARIOS(saving_never_replaces_a_file),
 	    SCENARIOS(an_older_master_gets_no_command_that_it_may_lack),

@@ -126,7 +126,7 @@ static void the_plan_offers_to_keep_writes(void **state)
 	assert_false(plan_starts_with_keeping(p));
 	finish(p);
 	assert_true(has_state(p, LOST_WRITES_ALL_KEPT));
-	assert_int_equal(rig_run("--give-back mymaster --yes"), 0);
+	assert_int_equal(rig_run("--give-back mymaster --yes --anyway"), 0);
 	rig_pass(2000);
 	assert_int_equal(open_streams(), 0);
 
@@ -336,7 +336,7 @@ static void streams_can_be_stopped_and_continued(void **state)
 		finish(p);
 		assert_true(has_state(p, LOST_WRITES_ALL_KEPT));
 		assert_int_equal(newest_set(p)->facts.writes, 3);
-		assert_int_equal(rig_run("--give-back mymaster --yes"), 0);
+		assert_int_equal(rig_run("--give-back mymaster --yes --anyway"), 0);
 	}
 	p = start(KIND_SENTINEL, "a stop after the demotion", "");
 	write_beside_new_master();
@@ -345,7 +345,7 @@ static void streams_can_be_stopped_and_continued(void **state)
 	stop_streams(p);
 	rig_pass(5000);
 	keep_writes(p);
-	assert_int_equal(rig_run("--give-back mymaster --yes"), 0);
+	assert_int_equal(rig_run("--give-back mymaster --yes --anyway"), 0);
 	scenarios_end("stopped");
 }
 

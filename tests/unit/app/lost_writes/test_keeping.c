@@ -148,7 +148,7 @@ static void unread_writes_are_reported_as_lost(void **state)
 	rig_run("--lost-writes");
 	demote_and_note(p);
 	rig_run("--lost-writes");
-	rig_run("--give-back mymaster --yes");
+	rig_run("--give-back mymaster --yes --anyway");
 	open_give_back(p);
 	confirm_give_back(p, GIVE_TO_MASTER);
 
@@ -320,7 +320,7 @@ static void a_manual_promotion_is_read_until_the_sentinels_decide(void **state)
 	outage_start(&rig.o, OLD, AS_MASTER);
 	rig_pass(15000);
 	note_sets(p);
-	rig_run("--give-back mymaster --yes");
+	rig_run("--give-back mymaster --yes --anyway");
 
 	p = promote_manually("they adopt the replica");
 	promote();

@@ -103,7 +103,7 @@ static void a_server_feeds_only_one_dashboard(void **state)
 	note_sets(second);
 	open_give_back(second);
 	rig_run("--lost-writes");
-	rig_run("--give-back mymaster --yes");
+	rig_run("--give-back mymaster --yes --anyway");
 	rig_signal(first, SIGTERM);
 	rig_pass(20000);
 	note_sets(second);
