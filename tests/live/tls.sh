@@ -22,12 +22,13 @@ certificate() {
 check "certificates are made" eval 'authority ca && authority other && certificate server IP:127.0.0.1,DNS:localhost &&
 	certificate client DNS:client'
 
-free_ports 5
+free_ports 6
 MASTER=${PORTS[0]}
 SENTINEL=${PORTS[1]}
 BAD=${PORTS[2]}
 STRICT=${PORTS[3]}
 LATE=${PORTS[4]}
+PLAIN=${PORTS[5]}
 TLS=(--tls-cert-file "$WORK/server.crt" --tls-key-file "$WORK/server.key" --tls-ca-cert-file "$WORK/ca.crt")
 "$REDIS_SERVER" --port 0 --tls-port "$STRICT" "${TLS[@]}" --save '' >strict.log 2>&1 &
 OTHER_PIDS+=($!)
@@ -102,6 +103,14 @@ section "$MASTER"
 sed -i 's/^pass-file.*/password = outdated/' "$WORK/set.conf"
 chmod 600 "$WORK/set.conf"
 wait_check 30 "tls = data: after a refused login, the Sentinels' password is not tried in clear" says "refuses our password" -c "$WORK/set.conf"
+
+# After a failed handshake, a target must show that it is a Sentinel before it gets a password in clear.
+start_node "$PLAIN"
+section "$PLAIN"
+sed -i -e '/pass-file/d' -e "s|^targets.*|targets = redis://:outdated@127.0.0.1:$PLAIN|" "$WORK/set.conf"
+wait_check 30 "tls = data: a data node's port without TLS is named as the cause" says "this port has no TLS" -c "$WORK/set.conf"
+equal "tls = data: it got no password in clear" 0 "$(cli "$PLAIN" acl log | grep -c '^auth$')"
+kill_node "$PLAIN"
 
 # One that starts when it is known what the others of its section are, and that none of them lists.
 section "$MASTER 127.0.0.1:$LATE"

@@ -491,6 +491,11 @@ void link_set_tls(struct link *l, const struct tls_context *tls)
 	l->config.tls = tls;
 }
 
+void link_set_doubts_kind(struct link *l, bool doubts_kind)
+{
+	l->config.doubts_kind = doubts_kind;
+}
+
 void link_set_credential_kind(struct link *l, enum credential_kind kind)
 {
 	l->config.credential_kind = kind;

@@ -61,6 +61,7 @@ struct link_config {
 					      * this or identity's; "" none */
 	enum credential_kind credential_kind;
 	bool try_both_credentials;           /* kind of node not known yet */
+	bool doubts_kind;                    /* the other kind uses TLS, and the server may be of that kind */
 	int64_t timeout_ms;                  /* connect and reply */
 	bool subscribe;                      /* PSUBSCRIBE * after authentication */
 	bool hello;                          /* with subscribe: only the Sentinels' hello channel */
@@ -122,6 +123,7 @@ size_t link_pending_count(const struct link *l, enum question q);
 int64_t link_waits_ms(struct link *l); /* for the answer to its oldest request; 0: none was sent */
 /* Takes effect at the next connect. NULL: plain. */
 void link_set_tls(struct link *l, const struct tls_context *tls);
+void link_set_doubts_kind(struct link *l, bool doubts_kind);
 void link_set_hostname(struct link *l, const char *hostname);
 void link_set_credential_kind(struct link *l, enum credential_kind kind);
 /* Lets every later connection to `node` log in as this one did. Does nothing while the kind of node is unknown. */

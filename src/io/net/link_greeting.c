@@ -58,12 +58,27 @@ bool link_knows_better(const struct link *l)
 	       (now.kind == CREDENTIAL_DATA && now.master != l->guise.master);
 }
 
+/* A password may be meant for TLS only. So none is sent in clear until the server has shown that its kind uses no TLS. */
+static bool may_need_tls(const struct link *l)
+{
+	if (!l->config.doubts_kind || link_is_tls(l) || endpoint_is_unix(&l->config.addr))
+		return false;
+	return !l->has_shown_kind || l->seems_sentinel != (l->guise.kind == CREDENTIAL_SENTINEL);
+}
+
 static bool append_candidate(const struct link *l, struct buf *out)
 {
 	const struct guise *g = &l->guise;
 
-	return l->config.credentials && credentials_append_auth(l->config.credentials, link_identity(l), g->master,
-								g->kind, g->both, l->candidate, out);
+	return l->config.credentials && !may_need_tls(l) &&
+	       credentials_append_auth(l->config.credentials, link_identity(l), g->master, g->kind, g->both,
+				       l->candidate, out);
+}
+
+static bool login_depends_on_kind(const struct link *l)
+{
+	return may_need_tls(l) ||
+	       (l->guise.both && credentials_depend_on_kind(l->config.credentials, link_identity(l), l->candidate));
 }
 
 /* Servers count failed logins, and monitoring alerts on them, so avoid guessing between two passwords. RESET needs no login and
@@ -71,8 +86,7 @@ static bool append_candidate(const struct link *l, struct buf *out)
  * on an unknown command, so the attempt right after that omits it. */
 static bool ask_kind(struct link *l)
 {
-	if (!l->guise.both || l->kind_asked || !l->config.credentials ||
-	    !credentials_depend_on_kind(l->config.credentials, link_identity(l), l->candidate))
+	if (l->kind_asked || !l->config.credentials || !login_depends_on_kind(l))
 		return false;
 	l->kind_asked = l->awaits_kind = true;
 	l->seems_sentinel = false;
@@ -144,7 +158,7 @@ void link_start_greeting(struct link *l)
 	l->candidate = 0;
 	buf_reset(&l->refusal);
 	l->asked_nothing = false;
-	l->awaits_kind = false;
+	l->awaits_kind = l->has_shown_kind = false;
 	l->heard_bytes = false;
 	l->read_wants_write = false;
 	l->write_wants_read = false;
@@ -285,6 +299,7 @@ void link_on_kind_reply(struct link *l, const struct reply *reply)
 		return;
 	}
 	l->seems_sentinel &= error != ERROR_UNKNOWN_COMMAND;
+	l->has_shown_kind = true;
 	l->guise = guise_now(l);
 	send_greeting(l);
 }
@@ -304,7 +319,7 @@ static bool borrow_login(struct link *l)
 	const struct link *from = l->config.callbacks.neighbour ? l->config.callbacks.neighbour(l->config.owner) : NULL;
 
 	return from && !from->asked_nothing && l->config.credentials && link_is_tls(l) >= link_is_tls(from) &&
-	       credentials_lend(l->config.credentials, link_identity(l), from->login);
+	       !may_need_tls(l) && credentials_lend(l->config.credentials, link_identity(l), from->login);
 }
 
 static void report_missing_password(struct link *l, const struct reply *reply)
@@ -312,7 +327,9 @@ static void report_missing_password(struct link *l, const struct reply *reply)
 	const struct credentials *c = l->config.credentials;
 	enum withheld why = c ? credentials_withheld(c, link_identity(l)) : WITHHELD_NO;
 
-	if (why == WITHHELD_NO)
+	if (may_need_tls(l))
+		link_drop(l, LINK_AUTH_ERROR, ERROR_NOAUTH, "needs a password, but this port has no TLS: name its TLS port");
+	else if (why == WITHHELD_NO)
 		auth_error(l, ERROR_NOAUTH, "needs a password: ", reply);
 	else
 		link_drop(l, LINK_AUTH_ERROR, ERROR_NOAUTH,

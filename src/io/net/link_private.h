@@ -76,6 +76,7 @@ struct link {
 	bool kind_asked;         /* RESET was sent in this attempt, to choose the password */
 	bool awaits_kind;        /* ... on this connection, and has no reply yet */
 	bool seems_sentinel;     /* ... and was rejected */
+	bool has_shown_kind;     /* this connection had those replies, so seems_sentinel is its server's */
 	bool asked_nothing;      /* this one was served without a password */
 	bool was_up;             /* some connection was: what is dialled is what we take it for */
 	bool heard_bytes;        /* this connection had some, whatever they were */

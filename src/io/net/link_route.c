@@ -18,6 +18,7 @@ static void set_destination(const struct node *n, const struct net_profile *p,
 	bool has_dial_address = endpoint_is_set(&n->dial);
 
 	out->credentials = p->credentials;
+	out->doubts_kind = p->tls_data != p->tls_sentinel && n->is_target && !n->mode_known;
 	out->proxy = &p->proxy;
 	out->addr = out->identity = has_dial_address ? n->dial : n->addr;
 	if (p->map && !has_dial_address)

@@ -141,7 +141,8 @@ bool watch_kind_is_open(const struct watch *w, const struct node *n)
 }
 
 /* The two kinds are reached differently, and which it is nobody knows yet: one way is tried after
- * the other, the encrypted one first, and each with the credentials of its own kind only. */
+ * the other, the encrypted one first, and each with the credentials of its own kind only. A URI's password
+ * may be of either kind, so the plain way asks for the kind before it logs in. */
 static bool must_guess(const struct watch *w, const struct node *n)
 {
 	const struct net_profile *p = profile_of(w, n);
@@ -174,8 +175,10 @@ void watch_try_other_way(struct entry *e, enum server_error error)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
 
-	if (!n || !e->link || error == ERROR_TLS || !link_reached(e->link) ||
-	    !must_guess(e->watch, n))
+	if (!n || !e->link || !link_reached(e->link) || !must_guess(e->watch, n))
+		return;
+	/* Valkey 9.2 replies to a handshake on its plain port with a protocol error. */
+	if (error == ERROR_TLS && link_cause(e->link) != LINK_CAUSE_NO_TLS)
 		return;
 	if (error == ERROR_WRONGPASS || error == ERROR_NOAUTH) {
 		e->ways_failed = 2;
@@ -201,6 +204,7 @@ static struct link *new_link(struct entry *e, const struct node *n, bool events)
 		.identity = endpoint_is_set(&n->dial) ? n->dial : n->addr,
 		.credential_kind = kind_of(e, n),
 		.try_both_credentials = watch_kind_is_open(e->watch, n) && !must_guess(e->watch, n),
+		.doubts_kind = must_guess(e->watch, n),
 		.timeout_ms = c->timeout_ms,
 		.subscribe = events,
 		.is_brief = !c->subscribe,
@@ -331,6 +335,7 @@ static void follow_node(struct watch *w, const struct node *n)
 	if (n->mode_known)
 		link_share_login(e->link, endpoint_is_set(&n->dial) ? &n->dial : &n->addr);
 	link_set_tls(e->link, tls_of(e, n));
+	link_set_doubts_kind(e->link, must_guess(w, n));
 	link_set_hostname(e->link, n->member ? n->member->hostname : "");
 	if (!wants_events(w, e, n)) {
 		close_link(&e->events);
