@@ -82,6 +82,25 @@ equal "without a target, port 26379 gets the Sentinels' password" "$ALL" \
 equal "but not one that port 6379 refuses" "0 up; 1 0 0 0" "$(look "REDISCLI_AUTH=$EXPORTED" --)"
 check "and a script is told so" grep -q "26379 needs a password" "$WORK/err"
 
+# --- the Sentinels watch other servers than port 6379 ---
+for port in "$S" "$PEER"; do kill_node "$port"; done
+PASSWORD=$EXPORTED start_sentinel "$S" "$OTHER" 1 30000
+wait_for 60 "the Sentinel knows the replica" sentinel_is_settled "$S" 1 0
+other_refusals() { PASSWORD=$EXPORTED cli "$OTHER" acl log | grep -c '^count$'; }
+PASSWORD=$EXPORTED cli "$OTHER" acl log reset >/dev/null
+REDISCLI_AUTH=$DATA REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD timeout 60 "$REDOUBT" -c /dev/null --once >"$WORK/out" </dev/null
+equal "the servers of a Sentinel that port 6379 does not announce get no password" 0 "$(other_refusals)"
+check "a script is told to name one" grep -q "name it as a target" "$WORK/out"
+screen_start 80x24 env "REDISCLI_AUTH=$EXPORTED" "REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD" "$REDOUBT" -c /dev/null --no-history
+check "the dashboard asks for them" wait_screen "Enter alone tries the password" 30
+screen_keys Enter
+has_logged_in() { PASSWORD=$EXPORTED cli "$OTHER" client list | grep -q "cmd=info.* user=default" && wait_screen "failover ok" 1; }
+wait_check 30 "and sends it after one key" has_logged_in
+screen_stop
+kill_node "$S"
+start_sentinels
+refusals >/dev/null
+
 # --- one password for all, and no target ---
 for port in "$S" "$PEER"; do kill_node "$port"; done
 SENTINEL_PASSWORD=$DATA SENTINEL_SECRETS=("requirepass $DATA")

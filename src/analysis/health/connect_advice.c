@@ -14,7 +14,7 @@ static const char *const tls_advice[LINK_CAUSE_COUNT] = {
     [LINK_CAUSE_OWN_CERTIFICATE] = "give a valid client certificate with --cert FILE --key FILE",
 };
 
-static bool has_passwords, has_quotes, has_guessed;
+static bool has_passwords, has_quotes, has_guessed, has_guessed_servers;
 
 static const char *login_advice(enum role role, bool is_missing)
 {
@@ -41,12 +41,17 @@ static bool has_reached_a_server(const struct model *m)
 	return false;
 }
 
+static bool is_guessed(const struct node *n)
+{
+	return (has_guessed && n->is_target) || (has_guessed_servers && !n->is_sentinel);
+}
+
 const char *connect_advice(const struct model *m, const struct node *n)
 {
 	const struct node_link *link = &n->link;
 
 	if (link->error == ERROR_NOAUTH && has_passwords &&
-	    (import_copies_is_remembered(m, n) || (has_guessed && n->is_target)))
+	    (import_copies_is_remembered(m, n) || is_guessed(n)))
 		return "if it is your server, name it as a target, or type :password in the "
 		       "dashboard";
 	if (link->error == ERROR_NOAUTH || link->error == ERROR_WRONGPASS)
@@ -77,6 +82,11 @@ void connect_advice_note_quotes(void)
 void connect_advice_note_guess(void)
 {
 	has_guessed = true;
+}
+
+void connect_advice_note_guessed_servers(void)
+{
+	has_guessed_servers = true;
 }
 
 void connect_advice_set_has_passwords(bool value)

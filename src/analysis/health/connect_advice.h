@@ -10,6 +10,8 @@ void connect_advice_set_has_passwords(bool value);
 void connect_advice_note_quotes(void);
 /* Call if the only target is guessed, and so is denied the data nodes' password. */
 void connect_advice_note_guess(void);
+/* Call if its data nodes are denied that password too. */
+void connect_advice_note_guessed_servers(void);
 /* Returns "" if no option is known to help. */
 const char *connect_advice(const struct model *m, const struct node *n);
 /* After a target's TLS error: the options that the next attempt may need too. Otherwise "". */

@@ -1,6 +1,7 @@
 #include "app/net/default_target.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "analysis/health/connect_advice.h"
 #include "app/app.h"
@@ -8,50 +9,137 @@
 #include "io/net/link_route.h"
 #include "io/net/listens.h"
 #include "io/net/resolver.h"
+#include "io/redis/info.h"
 
-#define PROBE_TIMEOUT_MS 1000
-#define ANNOUNCEMENT_MS  5000 /* Sentinels say hello every 2 s */
+#define ANNOUNCEMENT_MS 5000 /* Sentinels say hello every 2 s */
 
+static const struct endpoint sentinel = {.host = "127.0.0.1", .port = SENTINEL_PORT};
+static const struct endpoint server = {.host = "127.0.0.1", .port = DEFAULT_PORT};
+
+/* One connection before the start. It sends `question`, and ends after the last reply. */
 struct probe {
+	enum question question; /* ASK_NONE: only connects, without a login */
+	size_t pending;
 	bool has_ended, needs_password;
+	char run_id[ID_BYTES]; /* of the server on port 6379 */
+	bool lists_run_id;
 };
+
+static void ask(struct probe *probe, struct link *l, enum question q, const char *arg)
+{
+	probe->pending += link_ask(l, q, arg, 0);
+}
 
 static void on_state(struct link *l, enum link_state state, enum server_error error,
 		     const char *reason, void *owner)
 {
-	(void)l, (void)reason;
-	if (state >= LINK_UP)
-		*(struct probe *)owner = (struct probe){true, error == ERROR_NOAUTH};
+	struct probe *probe = owner;
+
+	(void)reason;
+	if (state == LINK_UP && probe->question != ASK_NONE)
+		ask(probe, l, probe->question, NULL);
+	probe->needs_password = error == ERROR_NOAUTH;
+	probe->has_ended |= state > LINK_UP || (state == LINK_UP && probe->pending == 0);
 }
 
-static bool needs_password(const struct net_profile *p, const struct endpoint *sentinel)
+static void read_run_id(struct probe *probe, const struct reply *info)
 {
-	struct probe probe = {0};
+	struct info_facts facts = {0};
+
+	info_reset(&facts);
+	if (info->type == REPLY_STRING && info_parse(&facts, info->str, info->len))
+		memcpy(probe->run_id, facts.run_id, sizeof(probe->run_id));
+	info_done(&facts);
+}
+
+static void search_list(struct probe *probe, const struct reply *list)
+{
+	for (size_t i = 0; i < list->element_count; i++) {
+		const struct reply *run_id = reply_value(list->elements[i], "runid");
+
+		probe->lists_run_id |= run_id && reply_is(run_id, probe->run_id);
+	}
+}
+
+static void ask_for_replicas(struct probe *probe, struct link *l, const struct reply *masters)
+{
+	for (size_t i = 0; i < masters->element_count; i++) {
+		const struct reply *name = reply_value(masters->elements[i], "name");
+
+		if (name && name->str)
+			ask(probe, l, ASK_SENTINEL_REPLICAS, name->str);
+	}
+}
+
+static void on_reply(struct link *l, enum question q, const char *arg, uint32_t tag,
+		     const struct reply *reply, enum answer failure, int64_t sent_us,
+		     int64_t recv_us, void *owner)
+{
+	struct probe *probe = owner;
+
+	(void)arg, (void)tag, (void)failure, (void)sent_us, (void)recv_us;
+	if (reply && q == ASK_INFO)
+		read_run_id(probe, reply);
+	else if (reply)
+		search_list(probe, reply);
+	if (reply && q == ASK_SENTINEL_MASTERS && !probe->lists_run_id)
+		ask_for_replicas(probe, l, reply);
+	probe->has_ended |= --probe->pending == 0 || probe->lists_run_id;
+}
+
+static void run_probe(struct probe *probe, const struct app *app, const struct endpoint *addr,
+		      enum question question)
+{
 	struct link_config config = {.loop = ev_loop_new(EVFLAG_AUTO),
-				     .timeout_ms = PROBE_TIMEOUT_MS,
-				     .callbacks = {.state = on_state},
-				     .owner = &probe};
+				     .timeout_ms = app->options->timeout_ms,
+				     .is_bulk = true,
+				     .callbacks = {.state = on_state, .reply = on_reply},
+				     .owner = probe};
 
 	if (!config.loop)
-		return false;
+		return;
+	probe->question = question;
+	probe->pending = 0;
+	probe->has_ended = false;
 	config.resolver = resolver_new(config.loop);
-	link_route_address(sentinel, p, CREDENTIAL_SENTINEL, &config);
-	config.credentials = NULL;
+	link_route_address(addr, &app->network->profiles[0],
+			   addr == &sentinel ? CREDENTIAL_SENTINEL : CREDENTIAL_DATA, &config);
+	if (question == ASK_NONE)
+		config.credentials = NULL;
 	struct link *l = link_new(&config);
 
-	while (!probe.has_ended)
+	while (!probe->has_ended)
 		ev_run(config.loop, EVRUN_ONCE);
 	link_free(l);
 	resolver_free(config.resolver);
 	ev_loop_destroy(config.loop);
+}
+
+static bool sentinel_needs_password(const struct app *app)
+{
+	struct probe probe = {0};
+
+	run_probe(&probe, app, &sentinel, ASK_NONE);
 	return probe.needs_password;
+}
+
+/*
+ * A Sentinel announces itself on each server that it has logged in to, and lists that server's run
+ * id. The run id proves it at once, and needs no permission to subscribe.
+ */
+static bool sentinel_watches_server(const struct app *app)
+{
+	struct probe probe = {0};
+
+	run_probe(&probe, app, &server, ASK_INFO);
+	if (probe.run_id[0])
+		run_probe(&probe, app, &sentinel, ASK_SENTINEL_MASTERS);
+	return probe.lists_run_id;
 }
 
 void default_target_add(struct app *app)
 {
 	const struct net_profile *p = &app->network->profiles[0];
-	const struct endpoint sentinel = {.host = "127.0.0.1", .port = SENTINEL_PORT};
-	const struct endpoint server = {.host = "127.0.0.1", .port = DEFAULT_PORT};
 
 	if (!listens_on(&sentinel)) {
 		watch_add_target(app->watch, &server, 0, NULL);
@@ -59,12 +147,20 @@ void default_target_add(struct app *app)
 	}
 	credentials_mark_guessed(p->credentials, &sentinel);
 	bool lacks_own_password = credentials_can_borrow(p->credentials, CREDENTIAL_SENTINEL);
+	/* The data nodes' password may then be meant for that server alone. */
+	bool has_local_password =
+	    credentials_withheld(p->credentials, &sentinel) == WITHHELD_GUESSED &&
+	    listens_on(&server);
 
 	/* If the server accepts the password and announces that Sentinel, it lends it its login. */
-	if (lacks_own_password && listens_on(&server) && needs_password(p, &sentinel)) {
+	if (has_local_password && lacks_own_password && sentinel_needs_password(app)) {
 		app->sentinel_due_ms = clock_mono_ms() + ANNOUNCEMENT_MS;
 		watch_add_target(app->watch, &server, 0, NULL);
 		return;
+	}
+	if (has_local_password && !sentinel_watches_server(app)) {
+		credentials_mark_servers_guessed(p->credentials);
+		connect_advice_note_guessed_servers();
 	}
 	if (lacks_own_password)
 		connect_advice_note_guess();

@@ -44,13 +44,31 @@ static enum credential_kind kind_for(const struct app *app, const struct node *n
 	return is_sentinel ? CREDENTIAL_SENTINEL : CREDENTIAL_DATA;
 }
 
+/* A data node that only a guessed Sentinel lists. */
+static bool is_guessed_server(const struct app *app, const struct node *n)
+{
+	return kind_for(app, n) == CREDENTIAL_DATA && withheld_from(app, n) == WITHHELD_GUESSED;
+}
+
+/* True if an empty answer lets n get a password that the operator has given. */
+static bool can_borrow(const struct app *app, const struct node *n)
+{
+	const struct net_profile *p = profile_of(app, n);
+
+	if (is_guessed_server(app, n))
+		return credentials_are_configured(p->credentials, CREDENTIAL_DATA);
+	return (!has_unknown_kind(app, n) || withheld_from(app, n) == WITHHELD_GUESSED) &&
+	       credentials_can_borrow(p->credentials, kind_for(app, n)) &&
+	       p->tls_data == p->tls_sentinel;
+}
+
 static bool lacks_password(const struct app *app, const struct node *n)
 {
 	enum credential_kind kind = kind_for(app, n);
 
 	return n->info_at_ms == 0 &&
 	       (!credentials_are_configured(profile_of(app, n)->credentials, kind) ||
-		(kind == CREDENTIAL_DATA && app->options->askpass));
+		(kind == CREDENTIAL_DATA && app->options->askpass) || is_guessed_server(app, n));
 }
 
 static void describe(const struct app *app, const struct node *n, struct password_request *r)
@@ -75,10 +93,7 @@ bool password_request_find(const struct app *app, uint32_t deployment_id, bool o
 			continue;
 		out->credentials = profile_of(app, n)->credentials;
 		out->kind = kind_for(app, n);
-		out->can_borrow =
-		    (!has_unknown_kind(app, n) || withheld_from(app, n) == WITHHELD_GUESSED) &&
-		    credentials_can_borrow(out->credentials, out->kind) &&
-		    profile_of(app, n)->tls_data == profile_of(app, n)->tls_sentinel;
+		out->can_borrow = can_borrow(app, n);
 		if (only_missing && out->can_borrow && n->is_sentinel &&
 		    app_now_ms(app) - n->joined_ms < LOAN_MS)
 			continue;

@@ -65,6 +65,7 @@ struct credentials {
 	struct limited_address *limited;
 	size_t limited_count, limited_cap;
 	struct endpoint guessed;
+	bool guesses_servers; /* only the guessed Sentinel leads to servers */
 	bool shares_targets; /* all have the pair of targets[0] */
 	bool trusts_remembered;
 	bool borrows[2]; /* a server of this kind accepted the other kind's pair */
@@ -297,6 +298,11 @@ void credentials_mark_guessed(struct credentials *c, const struct endpoint *node
 	c->guessed = *node;
 }
 
+void credentials_mark_servers_guessed(struct credentials *c)
+{
+	c->guesses_servers = true;
+}
+
 void credentials_mark_remembered(struct credentials *c, const struct endpoint *node, bool is_remembered)
 {
 	if (is_remembered || find_limited(c, node))
@@ -319,10 +325,9 @@ enum withheld credentials_withheld(const struct credentials *c, const struct end
 
 	if (limited && limited->is_remembered && credentials_doubt_remembered(c))
 		return WITHHELD_REMEMBERED;
-	if (endpoint_is_set(&c->guessed) && endpoint_equal(&c->guessed, node) &&
-	    c->kinds[CREDENTIAL_DATA].is_expected && !c->borrows[CREDENTIAL_SENTINEL])
-		return WITHHELD_GUESSED;
-	return WITHHELD_NO;
+	if (!endpoint_is_set(&c->guessed) || !c->kinds[CREDENTIAL_DATA].is_expected || c->borrows[CREDENTIAL_SENTINEL])
+		return WITHHELD_NO;
+	return c->guesses_servers || endpoint_equal(&c->guessed, node) ? WITHHELD_GUESSED : WITHHELD_NO;
 }
 
 /* --- the candidates ----------------------------------------------------------------------------- */
@@ -381,6 +386,8 @@ static const struct pair *candidate(const struct credentials *c, const struct en
 		count = add_candidate(list, count, set ? &set->pair : pair_of_kind(c, node, kind, try_both));
 		count = add_candidate(list, count, &c->typed[kind]);
 		count = add_candidate(list, count, set ? &set->previous : &c->previous[kind]);
+	} else if (c->guesses_servers && !try_both) {
+		count = add_candidate(list, count, &c->typed[kind]); /* typed for those servers */
 	}
 	bool has_own = may_get[kind] && (set || c->kinds[kind].is_expected || find_target(c, node));
 
@@ -508,6 +515,10 @@ void credentials_type(struct credentials *c, enum credential_kind kind, const ch
 	const struct pair *before = &c->typed[kind];
 
 	c->generation++;
+	if (!password[0] && kind == CREDENTIAL_DATA && c->guesses_servers) {
+		c->guesses_servers = false;
+		return;
+	}
 	c->borrows[kind] |= !password[0];
 	if (!password[0])
 		return;

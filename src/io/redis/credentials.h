@@ -57,6 +57,8 @@ enum withheld { WITHHELD_NO, WITHHELD_REMEMBERED, WITHHELD_GUESSED };
 enum withheld credentials_withheld(const struct credentials *c, const struct endpoint *node);
 /* redoubt has guessed that a Sentinel listens there. credentials_type with "" is the operator's agreement. */
 void credentials_mark_guessed(struct credentials *c, const struct endpoint *node);
+/* All servers that this Sentinel leads to count as guessed too. */
+void credentials_mark_servers_guessed(struct credentials *c);
 /* Sets whether only an earlier session knows that address: nobody has named it, and no running server announces it. */
 void credentials_mark_remembered(struct credentials *c, const struct endpoint *node, bool is_remembered);
 /* Call if certificates identify all servers, or the operator has agreed. */
