@@ -16,7 +16,8 @@ libanalysis_a_SOURCES += \
 	src/analysis/clients/client_format.c \
 	src/analysis/clients/client_recovery.c src/analysis/clients/client_recovery.h \
 	src/analysis/clients/connection_leak.c \
-	src/analysis/clients/monitors.c
+	src/analysis/clients/monitors.c \
+	src/analysis/clients/private_names.c src/analysis/clients/private_names.h
 
 libanalysis_a_SOURCES += \
 	src/analysis/cluster/bus.c src/analysis/cluster/bus.h \

@@ -59,6 +59,7 @@ use_screen() {
 	screen_keys q
 	wait_for 30 "the screen ends" screen_ended
 	check "the history has the slow log" has_log "$XDG_STATE_HOME"
+	equal "but no part of a key, nor has the recording" 0 "$(count_prefixes "$XDG_STATE_HOME" screen.rec)"
 	cd "$WORK" || exit
 }
 
@@ -68,27 +69,26 @@ everything_in() {
 }
 
 has_log() {
-	[ "$(everything_in "$1" | grep -ac '[^_]user:')" -gt 0 ]
+	[ "$(everything_in "$1" | grep -ac $'\tSET\t.*\treport\t')" -gt 0 ]
 }
 
-served_slow_log() {
-	[ "$(everything_in "$WORK/served.rec" | grep -ac $'\tSET\t.*\treport\t')" -gt 0 ]
+count_prefixes() {
+	for path in "$@"; do everything_in "$path"; done | grep -ac -e '[^_]user:' -e 'cart:'
 }
 
 serves_client() {
-	http_get "$HTTP" /snapshot >"$WORK/served" && grep -q 'DEBUG.* report' "$WORK/served"
+	http_get "$HTTP" /snapshot >"$WORK/served" && grep -q 'DEBUG by 127.0.0.1' "$WORK/served"
 }
 
-# Its pages show only the model, which gets what is recorded.
 use_service() {
 	XDG_STATE_HOME=$WORK/service "$REDOUBT" --pass-file "$PASS_FILE" --serve="127.0.0.1:$HTTP" \
 		--record "$WORK/served.rec" "127.0.0.1:$M" >"$WORK/serve" 2>&1 </dev/null &
 	local service=$!
 	OTHER_PIDS+=("$service")
-	wait_check 60 "--serve reads the slow log" served_slow_log
-	wait_check 60 "and names the client" serves_client
-	equal "but has no part of a key" 0 \
-		"$({ cat "$WORK/served" && everything_in "$WORK/served.rec"; } | grep -ac -e '[^_]user:' -e 'cart:')"
+	wait_check 60 "--serve reads the slow log" has_log "$WORK/served.rec"
+	wait_check 60 "and shows the client's address" serves_client
+	equal "but not its name" 0 "$(grep -c -e 'by report' -e 'client report' -e '"report"' "$WORK/served")"
+	equal "and no part of a key" 0 "$(count_prefixes "$WORK/served" "$WORK/served.rec")"
 	signal_child TERM "$service"
 }
 

@@ -25,6 +25,7 @@ struct format_ctx {
 	bool with_means, with_todo;
 	bool without_ages, briefly;
 	bool names_all;      /* a cause lists its servers instead of counting them */
+	bool is_stored;      /* the text reaches recordings, so it has no part of a key */
 	bool marks_commands; /* puts COMMAND_MARK before and after each `command` */
 };
 

@@ -25,7 +25,8 @@
 
 static void log_slow(struct model *m, const struct node *n)
 {
-	const struct format_ctx s = {.m = m, .now_ms = m->now_ms, .without_ages = true};
+	const struct format_ctx s = {
+	    .m = m, .now_ms = m->now_ms, .without_ages = true, .is_stored = true};
 	char detail[PROBLEM_TEXT_BYTES];
 	struct problem p;
 
@@ -53,7 +54,7 @@ static void log_slow_over(struct model *m, const struct node *n)
 
 static void store_cause(const struct model *m, const struct node *n)
 {
-	const struct format_ctx s = {.m = m, .now_ms = m->now_ms};
+	const struct format_ctx s = {.m = m, .now_ms = m->now_ms, .is_stored = true};
 	struct load_detail *d = load_obtain_detail(n->load, m->now_ms);
 	struct problem p;
 

@@ -120,7 +120,7 @@ static void write_addr(const struct slow_ctx *t)
 
 static void write_key(const struct slow_ctx *t)
 {
-	if (t->source.key)
+	if (t->source.key && !t->s->is_stored)
 		put(t, t->source.key->key);
 }
 

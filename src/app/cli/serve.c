@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "analysis/clients/private_names.h"
 #include "app/app.h"
 #include "app/history/app_recordings.h"
 #include "app/suspend.h"
@@ -41,6 +42,17 @@ static const struct page {
     {"/healthz", "text/plain; charset=utf-8", "redoubt works", healthz},
 };
 
+/* The port has no login. */
+static void write_page(const struct app *app, const struct page *page, struct buf *out)
+{
+	struct string_map *numbers = NULL;
+	struct private_names *hidden = private_names_hide(app->model, PRIVACY_SERVICE, &numbers);
+
+	page->write(app, out);
+	private_names_restore(hidden);
+	string_map_free(numbers);
+}
+
 static const char *handle_request(const char *path, struct buf *out, void *owner)
 {
 	const struct app *app = owner;
@@ -49,7 +61,7 @@ static const char *handle_request(const char *path, struct buf *out, void *owner
 		if (strcmp(path, "/") == 0)
 			buf_addf(out, "%-10s %s\n", pages[i].path, pages[i].help);
 		else if (strcmp(path, pages[i].path) == 0) {
-			pages[i].write(app, out);
+			write_page(app, &pages[i], out);
 			return pages[i].type;
 		}
 	}

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/clients/private_names.h"
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
@@ -17,6 +18,7 @@
 #include "io/redis/error_words.h"
 #include "io/redis/reply.h"
 #include "io/redis/sentinel.h"
+#include "io/redis/slow_log.h"
 
 /* A chunk ends at the first tick (five a second) after that: with a second as the promise. */
 #define CHUNK_MS       700
@@ -38,6 +40,7 @@ struct recorder {
 	struct entry_writer *entries;
 	const struct credentials *const *secrets;
 	size_t secret_count;
+	struct string_map *patterns; /* their numbers: private_names.h */
 	struct buf raw;             /* the reply at hand */
 	struct buf chunk;           /* entries since the last chunk */
 	bool new_stream;            /* the chunk is the first one after a key frame */
@@ -216,6 +219,8 @@ static void give_state(struct recorder *r, const struct model *m, int64_t now_ms
 	entry_writer_restart(r->entries);
 	if (is_large)
 		port_return_free_pages();
+	struct private_names *hidden = private_names_hide(m, PRIVACY_RECORDING, &r->patterns);
+
 	if (r->state_bytes > LAST_STATE_BYTES || model_node_count(m) >= MANY_NODES) {
 		give_large_state(r, m, &h);
 	} else {
@@ -223,6 +228,7 @@ static void give_state(struct recorder *r, const struct model *m, int64_t now_ms
 		r->state_bytes = bytes.len;
 		recording_writer_add(r->writer, &h, &bytes);
 	}
+	private_names_restore(hidden);
 	r->new_stream = true;
 	r->state_ms = now_ms;
 	r->since_state = 0;
@@ -325,6 +331,21 @@ static void encode_blotted(struct recorder *r, const struct reply *reply)
 	error_words_encode_hidden(reply, blot, r, &r->raw);
 }
 
+/* These replies were reduced to a text on arrival, which still has parts of keys for the screen. */
+static void encode_without_keys(struct recorder *r, enum question q, const struct reply *reply)
+{
+	struct buf text = BUF_INIT;
+
+	if (q == ASK_ACL_RULES) {
+		private_names_add_rules(&text, reply->str, &r->patterns);
+	} else {
+		buf_add(&text, reply->str, reply->len);
+		slow_log_drop_prefixes(&text);
+	}
+	encode_blotted(r, &(struct reply){ .type = REPLY_STRING, .str = buf_str(&text), .len = text.len });
+	buf_free(&text);
+}
+
 /* The reply's bytes into r->raw, without secrets. */
 static void take_reply(struct recorder *r, enum question q, const struct reply *reply)
 {
@@ -338,6 +359,8 @@ static void take_reply(struct recorder *r, enum question q, const struct reply *
 		payload.str = masked;
 		message.elements = list;
 		encode_blotted(r, &message);
+	} else if (reply->type == REPLY_STRING && (q == ASK_SLOW_LOG || q == ASK_LARGE_REPLIES || q == ASK_ACL_RULES)) {
+		encode_without_keys(r, q, reply);
 	} else {
 		encode_blotted(r, reply);
 	}
@@ -466,6 +489,7 @@ void recorder_close(struct recorder *r, int timeout_ms)
 	recorder_end(r);
 	recording_writer_close(r->writer, timeout_ms);
 	entry_writer_free(r->entries);
+	string_map_free(r->patterns);
 	buf_free(&r->raw);
 	buf_free(&r->chunk);
 	free(r);

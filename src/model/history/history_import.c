@@ -116,6 +116,31 @@ static struct import_group *find_old_group(const struct adopted *a, uint32_t id)
 	return bsearch(&key, a->groups, a->count, sizeof(*a->groups), by_id);
 }
 
+/* Releases up to 2.0 stored "HGETALL of a cart:* key", which this session would record again. */
+static void drop_key(char *detail)
+{
+	static const char before[] = " of a ", instead[] = " of one";
+	char *at = strstr(detail, before);
+	const char *end = at ? strstr(at + strlen(before), "* key") : NULL;
+
+	if (!end)
+		return;
+	memmove(at + strlen(instead), end + 1, strlen(end));
+	memcpy(at, instead, sizeof(instead) - 1);
+}
+
+static void copy_without_key(struct event_log *log, struct event *to, const struct event *from)
+{
+	struct event e = *from;
+	char *detail = mem_strdup(from->detail);
+
+	if (e.kind == EVENT_SLOW || e.kind == EVENT_SLOW_OVER)
+		drop_key(detail);
+	e.detail = detail;
+	event_copy(log, to, &e);
+	free(detail);
+}
+
 /* shift_ms converts the previous session's monotonic times to this session's clock. */
 static void copy_event(struct model *m, const struct event *from, uint32_t deployment_id,
 		       int64_t shift_ms)
@@ -123,7 +148,7 @@ static void copy_event(struct model *m, const struct event *from, uint32_t deplo
 	struct event *e = event_log_room(m->events);
 	struct import_group *group;
 
-	event_copy(m->events, e, from);
+	copy_without_key(m->events, e, from);
 	e->mono_ms += shift_ms;
 	e->last_ms += shift_ms;
 	for (size_t k = 0; k < e->source_count; k++)

@@ -9,6 +9,7 @@
 #include "io/recording/keyframe.h"
 #include "io/recording/recording.h"
 #include "model/history/history_import.h"
+#include "model/node_settings.h"
 
 /* --- the whole way ----------------------------------------------------------------------------- */
 
@@ -426,6 +427,32 @@ static void words_of_scripts_are_not_written(void **state)
 	run_end(&run);
 }
 
+/* Neither in an entry, nor in the key frame a minute later. */
+static void patterns_of_acl_rules_are_numbered(void **state)
+{
+	static const char rules[] = "user app on ~jane:* %R~* &jane &__sentinel__:hello +@all (%W~jane:* +set) (+get ~doe) ";
+	struct buf all, reply = BUF_INIT;
+	struct run run;
+
+	(void)state;
+	run_begin(&run, path_of("patterns"), 0);
+	begin_world(&run);
+	second(&run);
+	buf_addf(&reply, "$%zu\r\n%s\r\n", strlen(rules), rules);
+	answer_line(&run, ASK_ACL_RULES, 1, NULL, reply.data);
+	for (int i = 0; i < 70; i++)
+		second(&run);
+	run_close(&run);
+	assert_string_equal(node_settings_of(model_node(run.m, 1))->acl_rules, rules);
+	all = everything_in(path_of("patterns"));
+	assert_true(holds(&all, "user app on ~pattern-1 %R~* &pattern-2 &__sentinel__:hello +@all (%W~pattern-1 +set) "
+				"(+get ~pattern-3) "));
+	assert_false(holds(&all, "jane"));
+	buf_free(&all);
+	buf_free(&reply);
+	run_end(&run);
+}
+
 /* Digits that stand in a row in any table are no word of the protocol. */
 static void digits_are_secrets(void **state)
 {
@@ -534,6 +561,7 @@ int main(void)
 		cmocka_unit_test(words_are_no_secrets),
 		cmocka_unit_test(public_names_are_no_secrets),
 		cmocka_unit_test(words_of_scripts_are_not_written),
+		cmocka_unit_test(patterns_of_acl_rules_are_numbered),
 		cmocka_unit_test(digits_are_secrets),
 		cmocka_unit_test(frames_hold_together),
 		cmocka_unit_test(many_masters_with_a_history_share_a_key_frame),

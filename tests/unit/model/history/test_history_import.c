@@ -8,6 +8,7 @@
 #include "model/history/history_import.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/series.h"
+#include "model/store.h"
 #include "tests/unit/helpers/observe.h"
 #include "io/recording/keyframe.h"
 
@@ -65,6 +66,23 @@ static void events_and_failovers_are_imported(void **state)
 	assert_int_equal(model_failover_count(w.m), model_failover_count(old.m));
 	assert_true(model_failover_count(w.m) > 0);
 	assert_int_equal(model_failover_at(w.m, 0)->group_id, only_deployment(&w)->groups[0]->id);
+	world_end(&old);
+	world_end(&w);
+}
+
+static void keys_in_events_of_earlier_releases_are_dropped(void **state)
+{
+	struct world old = previous_session(), w;
+
+	(void)state;
+	model_node_event(old.m, EVENT_SLOW, node_at(&old, 21002),
+			 "HGETALL of a jane:* key by shop blocks it");
+	model_node_event(old.m, EVENT_SLOW_OVER, node_at(&old, 21002),
+			 "after 9 s: DEL of a part of a jane:* key");
+	w = next_session(&old, 0);
+	assert_string_equal(last_of(&w, EVENT_SLOW)->detail,
+			    "HGETALL of one key by shop blocks it");
+	assert_string_equal(last_of(&w, EVENT_SLOW_OVER)->detail, "after 9 s: DEL of one key");
 	world_end(&old);
 	world_end(&w);
 }
@@ -451,6 +469,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(events_and_failovers_are_imported),
+	    cmocka_unit_test(keys_in_events_of_earlier_releases_are_dropped),
 	    cmocka_unit_test(second_import_replaces_first),
 	    cmocka_unit_test(no_gap_is_logged_if_imported_session_still_runs),
 	    cmocka_unit_test(history_of_unrelated_deployment_is_dropped),

@@ -3,10 +3,14 @@
 
 #include <math.h>
 
+#include "analysis/clients/private_names.h"
 #include "model/load/commandstats.h"
+#include "output/output.h"
 #include "output/output_load.h"
 #include "output/output_metrics.h"
 #include "io/recording/keyframe.h"
+#include "tests/unit/helpers/acl_said.h"
+#include "tests/unit/helpers/client_lines.h"
 #include "tests/unit/helpers/config_said.h"
 
 static const struct second report = {.late = 200,
@@ -420,10 +424,109 @@ static void outputs_report_slowness_after_key_frame_reload(void **state)
 	world_end(&s.w);
 }
 
+/* --- private names ---------------------------------------------------------------------------- */
+
+static const struct second big_key = {.late = 400,
+				      .cpu = 550,
+				      .commands = 6000,
+				      .command = "hgetall",
+				      .calls = 118,
+				      .command_ms = 440,
+				      .client = "jane-client",
+				      .key = "jane-key:",
+				      .logged_ms = 400};
+
+static bool mentions(const struct buf *bytes, const char *word)
+{
+	return memmem(bytes->data, bytes->len, word, strlen(word)) != NULL;
+}
+
+static void saved_model_has_no_part_of_a_key(void **state)
+{
+	struct stage s = stage_new();
+	struct string_map *numbers = NULL;
+	struct buf saved = BUF_INIT;
+
+	(void)state;
+	run(&s, &big_key, 14);
+	assert_int_equal(count_events(&s.w, EVENT_SLOW, NULL), 1);
+	struct private_names *hidden = private_names_hide(s.w.m, PRIVACY_RECORDING, &numbers);
+
+	model_save(s.w.m, &saved);
+	private_names_restore(hidden);
+	assert_false(mentions(&saved, "ane-key"));
+	assert_true(mentions(&saved, "jane-client"));
+	assert_has(line_of(&s).text, "jane-key:");
+	buf_free(&saved);
+	world_end(&s.w);
+}
+
+static void expect_names_in_snapshot(const struct stage *s, bool is_expected)
+{
+	static const char *const names[] = {"jane-client", "jane-key", "jane-pattern",
+					    "jane-channel"};
+	struct buf page = BUF_INIT;
+
+	output_snapshot_json(s->w.m, s->w.now, WALL, NULL, &page);
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+		assert_int_equal(mentions(&page, names[i]), is_expected);
+	assert_true(mentions(&page, "10.0.0.7:36866"));
+	assert_true(mentions(&page, "user app keys"));
+	buf_free(&page);
+}
+
+/* The model does not change in between, so cached verdicts would still count. */
+static void service_hides_names_only_while_it_writes(void **state)
+{
+	struct stage s = stage_new();
+	struct string_map *numbers = NULL;
+
+	(void)state;
+	run(&s, &big_key, 14);
+	apply_acl_list(&s.w, MASTER, "user app on ~jane-pattern &jane-channel +@all");
+	apply_acl_list(&s.w, MASTER + 1, "user app on ~other &other +@all");
+	expect_names_in_snapshot(&s, true);
+	struct private_names *hidden = private_names_hide(s.w.m, PRIVACY_SERVICE, &numbers);
+
+	expect_names_in_snapshot(&s, false);
+	private_names_restore(hidden);
+	assert_has(line_of(&s).text, "jane-client");
+	expect_names_in_snapshot(&s, true);
+	string_map_free(numbers);
+	world_end(&s.w);
+}
+
+/* Only sentences that were stored may still have a name, and this model has none. */
+static void service_hides_every_name_of_a_client(void **state)
+{
+	struct stage s = stage_new();
+	struct string_map *numbers = NULL;
+	struct buf list = BUF_INIT, saved = BUF_INIT;
+
+	(void)state;
+	add_clients(&list, 1, 3, "jane-client", "lib-name=jane-library");
+	apply_client_list(&s.w, MASTER, NULL, &list);
+	apply_text_reply(&s.w, MASTER, ASK_CULPRITS, NULL, REPLY_STRING,
+			 "fault=memory addr=10.0.0.7:1 name=jane-culprit user=app cmd=get\n");
+	model_save(s.w.m, &saved);
+	assert_true(mentions(&saved, "jane-library") && mentions(&saved, "jane-culprit"));
+	struct private_names *hidden = private_names_hide(s.w.m, PRIVACY_SERVICE, &numbers);
+
+	buf_reset(&saved);
+	model_save(s.w.m, &saved);
+	private_names_restore(hidden);
+	assert_false(mentions(&saved, "ane-"));
+	buf_free(&saved);
+	world_end(&s.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(slow_log_keeps_only_key_prefixes),
+	    cmocka_unit_test(saved_model_has_no_part_of_a_key),
+	    cmocka_unit_test(service_hides_names_only_while_it_writes),
+	    cmocka_unit_test(service_hides_every_name_of_a_client),
 	    cmocka_unit_test(client_of_slow_calls_is_named),
 	    cmocka_unit_test(denied_slow_log_is_not_polled_again_soon),
 	    cmocka_unit_test(slow_log_reveals_slowness_before_first_poll),
