@@ -76,8 +76,9 @@ static void note_divergence(struct log_replay *r, struct logged_node *replica,
 	replica->data.is_reported = true;
 	log_fact(
 	    r, IF_MAYBE_LOSS, replica, r->e,
-	    "%s had about %s of writes or heartbeats that %s lacked, which a full resync discards",
-	    replica->name, units_bytes(bytes, size), master->name)
+	    "%s had %s %s of writes or heartbeats that %s lacked, which a full resync discards",
+	    replica->name, replica->has_restarted ? "at least" : "about", units_bytes(bytes, size),
+	    master->name)
 	    ->extent = bytes;
 }
 

@@ -524,6 +524,9 @@ struct loss_record {
 	bool is_after_return; /* an old master accepted the writes after it had restarted */
 	bool is_remainder;    /* a later master has restored the older part of the lost data */
 	bool is_span_open;    /* lost.written_ms is from before the old master fell silent */
+	bool is_unseen;       /* the old master ran on out of sight, and has proved nothing since */
+	bool is_final;        /* the replaced process has shown all its data, so the amount is exact */
+	bool has_backup_loaded; /* the master has since loaded as many keys, of an unknown age */
 };
 
 /* The keys that a group's master had last, and what became of them: analysis/replication/data_loss.h. */
@@ -539,6 +542,8 @@ struct loss {
 	int64_t shrunk_ms;                 /* when clients last reduced its key count */
 	int64_t doubt_ms;                  /* when an unknown verdict was replaced; 0: never */
 	uint32_t old_master_id;            /* it still runs as master, so its writes are not judged yet */
+	char old_run_id[ID_BYTES];         /* the only process that can show where its writes ended */
+	int64_t old_stream;                /* data_stream_of its replication id */
 	int64_t cutover_stream;            /* of the data that a cutover left behind; 0: none did */
 	struct stream_position acknowledged; /* loss_branch of the last acknowledged loss */
 	struct loss_record earlier;        /* the largest unacknowledged loss before `record` */
@@ -549,6 +554,7 @@ struct loss {
 	int64_t drop_ms;                   /* they fell then, and slots may have moved; 0: no */
 	int64_t full_ms;                   /* of the last INFO before they fell */
 	int64_t drop_slots;                /* that it had before */
+	bool is_out_of_sight;              /* since at_ms, the master has run where redoubt could not poll it */
 	bool old_master_hung;              /* its process was stalled, not cut off, while it was replaced */
 	bool dumps_only;                   /* it had an RDB file, and no append-only file */
 	bool dump_unread;                  /* the restart that lost them switched the append-only file on */

@@ -59,6 +59,13 @@ bool node_hangs(const struct node *n)
 	return node_presence(n) == PRESENCE_HANGS;
 }
 
+bool node_is_out_of_sight(const struct node *n)
+{
+	if (node_rejects_us(n))
+		return true;
+	return n && n->link.fell_silent && n->link.cause != LINK_CAUSE_HUNG && !n->link.was_off;
+}
+
 bool node_connect_fails(const struct node *n)
 {
 	return node_presence(n) == PRESENCE_REFUSED || node_presence(n) == PRESENCE_UNREACHABLE;

@@ -36,6 +36,8 @@ bool node_is_hidden(const struct node *n);
 /* It answers or rejects redoubt. Its own reply outranks any report that it is down. */
 bool node_replies(const struct node *n);
 bool node_hangs(const struct node *n);
+/* It may be serving clients that redoubt cannot see: it neither exited in sight, nor is it stalled. */
+bool node_is_out_of_sight(const struct node *n);
 /* PRESENCE_REFUSED or PRESENCE_UNREACHABLE. */
 bool node_connect_fails(const struct node *n);
 /* True if n closed its connection, and its host is now unreachable, as during a reboot. */

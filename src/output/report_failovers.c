@@ -211,7 +211,7 @@ static void outcome(struct report *r, const struct failover_record *f)
 static void two_masters(struct report *r, const struct failover_record *f)
 {
 	int64_t ms = f->demoted_ms - f->step_ms[STEP_ROLE_MASTER];
-	char bytes[UNITS_BYTES];
+	char amount[FAILOVER_LOSS_BYTES];
 	const struct kept_writes *kept = lost_writes_of_failover(r->m, f);
 	if (f->demoted_ms == 0) {
 		buf_addf(r->out, "- The old master was not seen to be demoted: writes to it %s\n", lost_writes_outcome_text(kept));
@@ -220,14 +220,13 @@ static void two_masters(struct report *r, const struct failover_record *f)
 	if (ms <= 0)
 		return;
 	buf_addf(r->out, "- Two masters for **%lld ms**, until the old one was demoted: ", (long long)ms);
-	if (kept != NULL && kept->facts.state == LOST_WRITES_NONE)
+	bool has_no_writes = kept != NULL && kept->facts.state == LOST_WRITES_NONE;
+	if (f->verdict == VERDICT_NO_LOSS || failover_lost_bytes(f) == 0 || (has_no_writes && failover_lost_bytes(f) > 0))
 		buf_addstr(r->out, "no write to it was lost\n");
-	else if (f->stray_bytes > 0)
-		buf_addf(r->out, "%s of writes to it in that time %s\n",
-			 units_bytes(f->stray_bytes, bytes), lost_writes_outcome_text(kept));
+	else if (f->stray_bytes > 0 && !has_no_writes)
+		buf_addf(r->out, "%s to it in that time %s\n", failover_discarded_words(f, amount), lost_writes_outcome_text(kept));
 	else
-		buf_addstr(r->out, f->stray_bytes == 0 ? "no write to it was lost\n" :
-							 "writes to it in that time can be lost\n");
+		buf_addstr(r->out, "writes to it in that time can be lost\n");
 }
 
 static void outage(struct report *r, const struct failover_record *f)

@@ -254,7 +254,7 @@ static void add_spans(struct filling *w)
 	const struct kept_writes *kept = lost_writes_of_failover(w->c->model, r);
 	bool is_lost = !kept || kept->facts.state == LOST_WRITES_PARTLY_GONE || kept->facts.state == LOST_WRITES_GONE ||
 		       kept->facts.state == LOST_WRITES_DISMISSED;
-	char text[UNITS_BYTES], words[120];
+	char amount[FAILOVER_LOSS_BYTES], words[120];
 
 	if (last_ms >= 0 && master_ms > last_ms)
 		add_bar(w, STYLE_CRITICAL, "no master", last_ms, master_ms);
@@ -264,8 +264,8 @@ static void add_spans(struct filling *w)
 		add_bar(w, STYLE_CRITICAL, "two masters", master_ms, master_ms + two_ms);
 		if (r->stray_bytes != FACT_UNKNOWN && r->stray_bytes > 0 && !failover_discarded(w->c->model, r) &&
 		    (!kept || kept->facts.state != LOST_WRITES_NONE)) {
-			text_format(words, sizeof(words), "%s written to the old master meanwhile %s",
-				    units_bytes(r->stray_bytes, text), lost_writes_outcome_text(kept));
+			text_format(words, sizeof(words), "%s to the old master meanwhile %s",
+				    failover_discarded_words(r, amount), lost_writes_outcome_text(kept));
 			add(w, LINE_TEXT, is_lost ? STYLE_CRITICAL : STYLE_STRONG, words);
 		}
 	}

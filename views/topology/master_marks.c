@@ -54,6 +54,15 @@ static const char *explain_no_failover(const struct failover_state *failover)
 	}
 }
 
+static const char *loss_words(const struct failover_record *f)
+{
+	if (f->verdict == VERDICT_LOST)
+		return "accepted ones were lost";
+	if (f->verdict == VERDICT_NO_LOSS || failover_lost_bytes(f) != FACT_UNKNOWN)
+		return "no data is known to be lost";
+	return "accepted ones may be lost";
+}
+
 /* Says how long writes failed in a crash, and what is known to be lost unless another mark does. */
 static void explain_new_master(struct master_marks *marks, const struct failover_record *f,
 			       enum missing_data missing)
@@ -66,9 +75,7 @@ static void explain_new_master(struct master_marks *marks, const struct failover
 	text_format(marks->new_master, sizeof(marks->new_master),
 		    NEW_MASTER ": writes failed for %s", units_duration(outage_ms, time));
 	if (missing == MISSING_NOTHING)
-		text_append(marks->new_master, sizeof(marks->new_master), "; %s",
-			    f->verdict == VERDICT_LOST ? "accepted ones were lost"
-						       : "no data is known to be lost");
+		text_append(marks->new_master, sizeof(marks->new_master), "; %s", loss_words(f));
 }
 
 static void mark_write_stop(struct master_marks *marks, struct write_stop stop)

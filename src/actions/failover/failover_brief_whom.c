@@ -166,9 +166,9 @@ static void say_risk(struct action *a, const struct model *m, const struct group
 	const struct node *master = model_node(m, g->master_id);
 	int64_t bytes = loss_with(f, candidate_id), ms = 1000;
 	char text[UNITS_BYTES], seconds[UNITS_BYTES];
-	if (bytes == FACT_UNKNOWN) {
-		sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk",
-			       "not known: the master has not reported its replicas");
+	if (bytes == FACT_UNKNOWN || node_is_out_of_sight(master)) {
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk", "not known: the master %s",
+			       bytes == FACT_UNKNOWN ? "has not reported its replicas" : "may still accept writes");
 		return;
 	}
 	if (master != NULL && master->repl_rate_bytes_s > 0)
@@ -181,15 +181,9 @@ static void say_risk(struct action *a, const struct model *m, const struct group
 /* Without its answer there is no consent: the cluster fails over by itself meanwhile, or nothing happens. */
 static void say_no_consent(struct action *a)
 {
-	char bytes[UNITS_BYTES];
-	if (a->failover.risk_bytes != FACT_UNKNOWN)
-		sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk",
-			       "the master does not answer, so writes cannot be paused: up to %s that were not "
-			       "replicated are lost", units_bytes(a->failover.risk_bytes, bytes));
-	else
-		sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk",
-			       "the master does not answer, so writes cannot be paused: those not replicated "
-			       "are lost (size unknown)");
+	sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk",
+		       "the master does not answer, so writes cannot be paused: those not replicated "
+		       "are lost (size unknown)");
 }
 
 static void say_safe(struct action *a, enum deployment_kind kind)

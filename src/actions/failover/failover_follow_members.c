@@ -89,14 +89,11 @@ static bool did_without(const struct action *a, const struct failover_record *f,
 
 static void say_unconsented(struct action *a)
 {
-	char text[UNITS_BYTES], bytes[40] = "size unknown";
 	if (!a->failover.unconsented)
 		return;
-	if (a->failover.risk_bytes != FACT_UNKNOWN)
-		snprintf(bytes, sizeof(bytes), "up to %s", units_bytes(a->failover.risk_bytes, text));
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "consent",
 		       "missing: the old master was down and did not pause writes, and the cluster failed over "
-		       "by itself. Writes that were not replicated are LOST: %s", bytes);
+		       "by itself. Writes that were not replicated are LOST: size unknown");
 }
 
 static void say_cluster(struct action *a, const struct node *seconds, size_t slots, size_t reached,

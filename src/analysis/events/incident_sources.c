@@ -153,7 +153,7 @@ static void add_loss_limit(const struct incident_scope *s, const struct failover
 {
 	char text[CLOCK_ISO_BYTES + UNITS_BYTES];
 
-	if (f->old_closed && f->old_died)
+	if (f->old_closed && f->old_died && !f->old_wrote)
 		incident_fact_add(
 		    out, fact,
 		    "no loss seen in the failover to %s, which can have lost only the last %s of "
@@ -166,11 +166,8 @@ static void add_loss_limit(const struct incident_scope *s, const struct failover
 	else
 		incident_fact_add(
 		    out, fact,
-		    "%s the failover to %s, which can have lost only writes that %s accepted "
-		    "after %s",
-		    contact_has_gap_between(s->d, f->replicated_ms, failover_replaced_ms(f))
-			? "not known for"
-			: "no loss seen in",
+		    "not known for the failover to %s, which can have lost the writes that %s "
+		    "accepted after %s",
 		    f->new_master, f->old_master,
 		    clock_format_hms(model_wall_ms(s->m, f->replicated_ms), text));
 }
@@ -190,7 +187,8 @@ static void add_observed_loss(const struct incident_scope *s, const struct failo
 	    f->verdict == VERDICT_LOST)
 		return;
 	fact.extent = bytes;
-	if (f->verdict == VERDICT_NO_LOSS || (f->verdict == VERDICT_UNJUDGED && bytes == 0))
+	if (f->verdict == VERDICT_NO_LOSS ||
+	    (f->verdict == VERDICT_UNJUDGED && bytes == 0 && failover_lost_bytes(f) == 0))
 		incident_fact_add(out, as(fact, IF_KEPT), "the failover lost no write to %s", old);
 	else if (f->replicated_ms != 0 && f->stray_bytes <= 0)
 		add_loss_limit(s, f, as(fact, IF_NOT_KNOWN), out);

@@ -55,7 +55,9 @@ void forecast_cost(const struct model *m, const struct group *g, struct forecast
 		    n->info.slave_repl_offset > candidate->info.slave_repl_offset)
 			r->resync = RESYNC_FULL;
 	}
-	if (out->loss_bytes == 0)
+	if (node_is_out_of_sight(master))
+		out->loss_bytes = out->loss_ms = FACT_UNKNOWN;
+	else if (out->loss_bytes == 0)
 		out->loss_ms = 0;
 	else if (out->loss_bytes != FACT_UNKNOWN && rate > 0 &&
 		 (double)out->loss_bytes / rate < LOSS_MAX_S)

@@ -196,8 +196,9 @@ static int64_t loss_at_most(const struct node *master, const struct node *n)
 	const struct info_facts *f = &master->info;
 	int64_t bytes, late_ms = master->link.lost_ms - master->info_at_ms;
 
-	if (master->info_at_ms == 0 || f->master_repl_offset == FACT_UNKNOWN ||
-	    n->info.slave_repl_offset == FACT_UNKNOWN || strcmp(f->replid, n->info.replid) != 0)
+	if (node_is_out_of_sight(master) || master->info_at_ms == 0 ||
+	    f->master_repl_offset == FACT_UNKNOWN || n->info.slave_repl_offset == FACT_UNKNOWN ||
+	    strcmp(f->replid, n->info.replid) != 0)
 		return FACT_UNKNOWN;
 	bytes = f->master_repl_offset - n->info.slave_repl_offset;
 	if (master->repl_rate_bytes_s > 0 && late_ms > 0)

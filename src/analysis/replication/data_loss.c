@@ -74,7 +74,8 @@ static bool dump_is_intact(const struct model *m, const struct group *g)
 
 bool data_loss_is_partial(const struct loss_record *r)
 {
-	return r->is_after_return || (r->fork.stream != 0 && r->keys_after > 0);
+	return r->is_after_return || r->has_backup_loaded ||
+	       (r->fork.stream != 0 && r->keys_after > 0);
 }
 
 /* Returns 0 where expiry, eviction or new keys may distort the difference of two counts. */
@@ -94,62 +95,86 @@ struct loss_amount data_loss_amount(const struct loss_record *r)
 	return (struct loss_amount){keys + r->more_keys, (keys > 0 ? 0 : r->bytes) + r->more_bytes};
 }
 
-/* Appends ", 5003 keys in all" if there are several losses. */
+/* Returns the amount of the group's losses other than the latest. */
+static struct loss_amount earlier_amount(const struct loss *l)
+{
+	struct loss_amount a = data_loss_amount(&l->earlier);
+
+	return (struct loss_amount){a.keys + l->record.more_keys, a.bytes + l->record.more_bytes};
+}
+
+/* True if the latest loss has all the keys, so that the other losses add only bytes. */
+static bool adds_only_bytes(const struct loss *l)
+{
+	struct loss_amount earlier = earlier_amount(l);
+
+	return earlier.keys == 0 && earlier.bytes > 0 && count_lost_keys(&l->record) > 0;
+}
+
+/* Appends ", at least 5003 keys (1.1 kB) in all" if there are several losses. */
 static void append_total(const struct loss *l, char *out, size_t size)
 {
 	struct loss_amount a = data_loss_amount(&l->record), b = data_loss_amount(&l->earlier);
+	struct loss_amount earlier = earlier_amount(l);
+	int64_t keys = a.keys + b.keys, bytes = a.bytes + b.bytes;
 	char text[UNITS_BYTES];
 
-	if (b.keys + b.bytes + l->record.more_keys + l->record.more_bytes == 0)
+	if (earlier.keys + earlier.bytes == 0 || adds_only_bytes(l))
 		return;
-	if (a.keys + b.keys > 0)
-		text_append(out, size, ", %lld key%s", (long long)a.keys + b.keys,
-			    a.keys + b.keys == 1 ? "" : "s");
-	if (a.bytes + b.bytes > 0)
-		text_append(out, size, "%s %s", a.keys + b.keys > 0 ? " and" : ",",
-			    units_bytes(a.bytes + b.bytes, text));
+	text_append(out, size, ", at least");
+	if (keys > 0)
+		text_append(out, size, " %lld key%s", (long long)keys, keys == 1 ? "" : "s");
+	if (bytes > 0)
+		text_append(out, size, keys > 0 ? " (%s)" : " %s", units_bytes(bytes, text));
 	text_append(out, size, " in all");
 }
 
-/*
- * A replaced master may have accepted more writes, unless it was seen after its demotion. The keys of
- * a restarted master without a common history may all be new.
- */
-static bool is_lower_bound(const struct loss *l, const struct loss_record *r)
-{
-	if (r->is_restart)
-		return r->fork.stream == 0 && r->keys_after > 0;
-	return l->old_master_id != 0 || r->lost.is_original || r->is_span_open;
-}
-
-/* Writes "4000 of 24000 keys lost (the last 41 s)"; if brief, only "4000 of 24000 keys". */
-static void write_amount(const struct loss *l, const struct loss_record *r, bool is_brief,
-			 char *out, size_t size)
+/* Returns the time between the first and the last lost write; 0 if unknown or below a second. */
+static int64_t lost_span_ms(const struct loss_record *r)
 {
 	int64_t span_ms = (r->lost.written_ms != 0 ? r->lost.written_ms : r->at_ms) - r->from_ms;
-	bool has_span = r->from_ms != 0 && span_ms >= 1000;
+
+	return r->from_ms != 0 && span_ms >= 1000 ? span_ms : 0;
+}
+
+/* Writes "at least 4000 of 24000 keys". Without the old master's final data, a poll was counted. */
+static void write_count(const struct loss_record *r, const char *bound, bool is_brief, char *out,
+			size_t size)
+{
 	bool has_only_bytes = r->bytes > 0 && (r->keys_after > 0 || r->lost.keys == 0);
-	const char *bound = is_lower_bound(l, r) ? "at least " : "";
 	char text[UNITS_BYTES];
 
 	if (!r->is_after_return && r->keys_after > 0 && count_lost_keys(r) > 0)
 		text_format(out, size, "%s%lld of %lld keys", bound,
 			    (long long)(r->lost.keys - r->keys_after), (long long)r->lost.keys);
-	else if (has_only_bytes && is_brief && has_span)
-		text_format(out, size, "%s%s of writes", bound, units_age(span_ms, text));
+	else if (has_only_bytes && is_brief && lost_span_ms(r) > 0)
+		text_format(out, size, "%s%s of writes", bound, units_age(lost_span_ms(r), text));
 	else if (has_only_bytes)
-		text_format(out, size, "%s%s of writes", is_brief ? "" : "about ",
+		text_format(out, size, "%s%s of writes", bound[0] || is_brief ? bound : "about ",
 			    units_bytes(r->bytes, text));
 	else if (data_loss_is_partial(r) && count_lost_keys(r) == 0)
 		text_format(out, size, "writes");
 	else
 		text_format(out, size, "%s%s%lld key%s", r->is_after_return ? "writes to " : "",
 			    bound, (long long)r->lost.keys, r->lost.keys == 1 ? "" : "s");
+}
+
+/* Writes "4000 of 24000 keys lost (the last 41 s)"; if brief, only "4000 of 24000 keys". */
+static void write_amount(const struct loss *l, const struct loss_record *r, bool is_brief,
+			 char *out, size_t size)
+{
+	const char *bound = r->is_final && !r->is_span_open ? "" : "at least ";
+	char text[UNITS_BYTES];
+
+	write_count(r, bound, is_brief, out, size);
+	if (r == &l->record && adds_only_bytes(l))
+		text_append(out, size, " (%s)", units_bytes(earlier_amount(l).bytes, text));
 	if (is_brief)
 		return;
 	text_append(out, size, " lost");
-	if (has_span)
-		text_append(out, size, " (%sthe last %s)", bound, units_age(span_ms, text));
+	if (lost_span_ms(r) > 0)
+		text_append(out, size, " (%sthe last %s)", r->is_restart ? "" : bound,
+			    units_age(lost_span_ms(r), text));
 }
 
 /* True if e is the first +data-lost of its group since the record's verdict. */
@@ -266,12 +291,17 @@ static void write_text(const struct model *m, const struct group *g, const char 
 		    : was_detached(m, g, r) ? "resync"
 					    : "failover",
 		    age, amount,
-		    out->in_dump ? ": with appendonly yes, dump.rdb was not loaded" : "");
+		    out->in_dump           ? ": with appendonly yes, dump.rdb was not loaded"
+		    : r->has_backup_loaded ? "; the loaded backup may be older"
+					   : "");
 	text_append(out->text, sizeof(out->text), "; ");
 	if (holder)
 		text_append(out->text, sizeof(out->text), "%s still has %lld key%s",
 			    endpoint_format(&holder->addr, addr), (long long)holder->info.keys,
 			    holder->info.keys == 1 ? "" : "s");
+	else if (r->has_backup_loaded)
+		text_append(out->text, sizeof(out->text),
+			    "it has since loaded a backup, which may be older");
 	else
 		text_append(out->text, sizeof(out->text),
 			    out->in_dump ? "back up its dump.rdb NOW, before the next save"
@@ -382,7 +412,7 @@ static enum loss_verdict judge_changes(const struct model *m, const struct group
 		text_format(text, SENTENCE_BYTES, "%s", loss.text);
 		return VERDICT_LOST;
 	}
-	if (is_made_good && !is_still_master(m, g, k->facts.new_master_id)) {
+	if (is_made_good && (r->is_unseen || !is_still_master(m, g, k->facts.new_master_id))) {
 		text_format(text, SENTENCE_BYTES, "not known whether the last writes were lost");
 		return VERDICT_NOT_KNOWN;
 	}

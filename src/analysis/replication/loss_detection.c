@@ -10,10 +10,10 @@
  *   reducing the count or the server loaded more keys than its last snapshot had.
  *
  * It is unknown after a cutover to copied data, and for a change before the first poll. It is also
- * unknown if clients wrote just before a failover, until the old master is seen as a replica with
- * no more data, or if a busy master restarts from a snapshot that is newer than the last poll,
- * unless a replica outlasted the restart. A later change without loss leaves unknown in place for
- * an hour.
+ * unknown if clients wrote just before a failover, if the master ran on out of redoubt's sight, or
+ * if a busy master restarts from a snapshot that is newer than the last poll, unless a replica
+ * outlasted the restart. Only the replaced process itself can end that doubt, by showing as a
+ * replica how far its stream went. A later change without loss leaves unknown in place for an hour.
  *
  * If redoubt reaches only one cluster node, that master's restart is judged after
  * cluster-node-timeout, when a replacement would be known.
@@ -71,19 +71,40 @@ static void record_failover(struct model *m, struct group *g, const struct data_
 			failover_recent(m, age)->verdict = verdict;
 }
 
-/* A backup without replication ids can only be recognised by its size. */
-static bool is_restored(const struct loss *l, const struct loss_record *r,
-			const struct data_set *now)
+/*
+ * Only replication ids and offsets show that lost data is back. A promoted replica may lack the writes
+ * that were in flight, but a file may be of any age.
+ */
+static bool is_restored(const struct loss_record *r, const struct data_set *now, bool is_from_file)
 {
 	const struct stream_position *fork = copy_fork(now, &r->lost);
 
-	if (r->verdict != VERDICT_LOST)
+	if (r->verdict != VERDICT_LOST || !fork ||
+	    (fork->stream == r->fork.stream && fork->offset <= r->fork.offset))
 		return false;
-	if (!fork)
-		return !copy_fork(now, &l->served) && !now->began_empty && l->keys < r->lost.keys &&
-		       now->keys >= r->lost.keys;
-	return (fork->stream != r->fork.stream || fork->offset > r->fork.offset) &&
-	       copy_verdict(&r->lost, now, (struct loss_evidence){0}) != VERDICT_LOST;
+	enum loss_verdict verdict = copy_verdict(&r->lost, now, (struct loss_evidence){0});
+
+	return is_from_file ? verdict == VERDICT_NO_LOSS : verdict != VERDICT_LOST;
+}
+
+/* Returns true, and keeps the doubt, if the restored data may lack the last writes. */
+static bool doubt_restored(struct model *m, struct loss *l, const struct loss_record *r,
+			   const struct data_set *now)
+{
+	struct loss_evidence e = {.is_unseen = r->is_unseen};
+
+	if (copy_verdict(&r->lost, now, e) == VERDICT_NO_LOSS)
+		return false;
+	l->doubt_ms = m->now_ms;
+	return true;
+}
+
+/* True if the master has loaded other data, with as many keys as were lost. */
+static bool is_backup_of(const struct loss *l, const struct loss_record *r,
+			 const struct data_set *kept)
+{
+	return r->verdict == VERDICT_LOST && !kept->began_empty && !copy_fork(kept, &l->served) &&
+	       l->keys < r->lost.keys && kept->keys >= r->lost.keys;
 }
 
 static bool is_older_backup(const struct loss *l, const struct data_set *kept)
@@ -94,18 +115,27 @@ static bool is_older_backup(const struct loss *l, const struct data_set *kept)
 	       copy_fork(kept, &l->record.lost);
 }
 
-static void clear_if_restored(struct model *m, struct group *g, const struct data_set *kept)
+static void clear_if_restored(struct model *m, struct group *g, const struct data_set *kept,
+			      bool is_from_file)
 {
 	struct loss *l = &g->loss;
 
-	if (is_restored(l, &l->earlier, kept)) {
+	if (is_restored(&l->earlier, kept, is_from_file)) {
+		doubt_restored(m, l, &l->earlier, kept);
 		l->record.more_keys += l->earlier.more_keys;
 		l->record.more_bytes += l->earlier.more_bytes;
 		l->earlier = (struct loss_record){0};
-	} else if (is_restored(l, &l->record, kept) &&
-		   (l->record.is_acknowledged || !loss_return_to_earlier(l))) {
-		loss_alert_end(m, g, "the lost data is back");
+	} else if (is_restored(&l->record, kept, is_from_file)) {
+		bool is_in_doubt = doubt_restored(m, l, &l->record, kept);
+
+		if (!l->record.is_acknowledged && loss_return_to_earlier(l))
+			return;
+		loss_alert_end(m, g,
+			       is_in_doubt ? "the lost data is back, except perhaps its last writes"
+					   : "the lost data is back");
 		l->record = l->earlier = (struct loss_record){0};
+	} else if (is_backup_of(l, &l->record, kept) || is_backup_of(l, &l->earlier, kept)) {
+		l->record.has_backup_loaded = true;
 	} else if (l->record.verdict == VERDICT_LOST && is_older_backup(l, kept)) {
 		l->record.keys_after = kept->keys; /* it has restored a part */
 	}
@@ -120,7 +150,7 @@ static void find_successor(struct model *m, struct group *g, const struct node *
 		if (!next || !node_says_master(n) || !n->member || n->member->slot_count == 0 ||
 		    !copy_fork(&n->copy.held, &g->loss.record.lost))
 			continue;
-		clear_if_restored(m, g, &n->copy.held);
+		clear_if_restored(m, g, &n->copy.held, false);
 		if (!next->redundancy.is_known) /* the shard had at least this replica */
 			next->redundancy = (struct redundancy){.is_known = true, .wanted = 1};
 	}
@@ -227,6 +257,8 @@ static bool may_have_unseen_writes(const struct model *m, const struct group *g,
 	bool has_gap = was_replaced_unwatched(m, g, master);
 	bool was_busy = loss_was_busy(&g->loss.served);
 
+	if (g->loss.is_out_of_sight)
+		return true;
 	if (old == master)
 		return master->info.aof_enabled == 0 &&
 		       (has_gap || (was_busy && !has_witness(m, g)));
@@ -256,12 +288,14 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 		bound_last_writes(m, g, kept);
 	if (l->record.verdict == VERDICT_NOT_KNOWN)
 		l->doubt_ms = m->now_ms;
-	clear_if_restored(m, g, kept);
+	clear_if_restored(m, g, kept, is_restart);
 	if (!is_restart) {
 		loss_record_reduce(&l->earlier, master);
 		loss_record_reduce(&l->record, master);
 	}
 	l->old_master_id = old && !is_restart ? old->id : 0;
+	text_format(l->old_run_id, sizeof(l->old_run_id), "%s", l->run_id);
+	l->old_stream = l->served.lineage[0].stream;
 	l->old_master_hung = false;
 	/* A second master's data is judged at its demotion. */
 	if (!is_restart && loss_was_busy(&l->served) && old && node_says_master(old) &&
@@ -325,7 +359,42 @@ static bool doubt_queued_writes(struct model *m, struct group *g, const struct n
 	return true;
 }
 
-/* The old master's data is final once it is demoted. A partial resync proves that none is lost. */
+/*
+ * True if the replaced process shows, as a replica, where its stream ended. A full resync clears that
+ * stream's id, and a restart may return to an older snapshot.
+ */
+static bool shows_final_data(const struct loss *l, const struct node *old)
+{
+	const struct info_facts *f = &old->info;
+
+	if (!node_says_replica(old) || old->copy.held.is_original || l->old_stream == 0 ||
+	    strcmp(f->run_id, l->old_run_id) != 0)
+		return false;
+	return data_stream_of(f->replid) == l->old_stream ||
+	       data_stream_of(f->replid2) == l->old_stream;
+}
+
+/* A second master that redoubt cannot poll may accept any number of writes. */
+static void doubt_unseen_master(struct model *m, struct group *g, const struct node *old)
+{
+	if (!node_is_out_of_sight(old) || server_last_role(old) != ROLE_MASTER)
+		return;
+	if (g->loss.record.verdict == VERDICT_NO_LOSS)
+		record_failover(m, g, &old->copy.held, VERDICT_NOT_KNOWN);
+	g->loss.record.is_unseen = true;
+}
+
+static void note_final_data(struct loss *l)
+{
+	struct loss_record *r = &l->record;
+
+	if (r->is_restart || r->lost.lineage[0].stream != l->old_stream)
+		return;
+	r->is_final = true;
+	r->is_unseen = false;
+}
+
+/* The old master's data is final once it is demoted. */
 static void judge_old_master(struct model *m, struct group *g, const struct node *master)
 {
 	const struct node *old = node_get(m, g->loss.old_master_id);
@@ -336,6 +405,7 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 		g->loss.old_master_hung = reach_own_state(m, old) == OWN_HUNG;
 	if (!old || (node_says_master(old) && old->copy.replaced.at_ms == 0))
 		return;
+	doubt_unseen_master(m, g, old);
 	set = old->copy.replaced.at_ms != 0 ? &old->copy.replaced : &old->copy.held;
 	verdict =
 	    copy_verdict(set, &master->copy.held,
@@ -349,13 +419,16 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 			      set->written_ms > master->role_ms && set->changed_after.stream != 0 &&
 			      has_returned_alone(old, master) &&
 			      (set->began_empty || master->info.second_repl_offset > 1);
+	bool is_final = shows_final_data(&g->loss, old);
 
 	if (verdict == VERDICT_LOST ? !doubt_queued_writes(m, g, old, set)
-				    : verdict == VERDICT_NO_LOSS && !set->is_original)
+				    : verdict == VERDICT_NO_LOSS && is_final && !set->is_original)
 		record_failover(m, g, set, verdict);
 	g->loss.record.is_after_return |= has_only_those && g->loss.record.at_ms == m->now_ms;
-	if (set->is_original && set != &old->copy.replaced)
+	if (set != &old->copy.replaced && (set->is_original || !node_says_replica(old)))
 		return;
+	if (is_final)
+		note_final_data(&g->loss);
 	g->loss.old_master_id = 0;
 	if (verdict == VERDICT_NOT_KNOWN)
 		report_doubt(m, g, old, set);
@@ -364,6 +437,7 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 /* An old master can return from its file, and accept new writes after its verdict. */
 static void watch_second_master(struct model *m, struct group *g, const struct node *n)
 {
+	struct loss *l = &g->loss;
 	struct stray_master stray;
 
 	if (n->id == g->master_id || !node_says_master(n) || g->loss.old_master_id == n->id)
@@ -371,7 +445,12 @@ static void watch_second_master(struct model *m, struct group *g, const struct n
 	if (!stray_master_of(m, g, &stray) || stray.node_id != n->id ||
 	    !(stray.is_written || stray.may_be_written))
 		return;
-	g->loss.old_master_id = n->id;
+	l->old_master_id = n->id;
+	/* This process cannot answer for the writes of an earlier one. */
+	if (l->record.verdict <= VERDICT_NO_LOSS || l->record.is_acknowledged) {
+		text_format(l->old_run_id, sizeof(l->old_run_id), "%s", n->info.run_id);
+		l->old_stream = n->copy.held.lineage[0].stream;
+	}
 	record_failover(m, g, &n->copy.held, VERDICT_NOT_KNOWN);
 }
 
@@ -645,6 +724,7 @@ static void store_baseline(struct loss *l, const struct node *master, int64_t no
 	text_format(l->run_id, sizeof(l->run_id), "%s", f->run_id);
 	l->first_ms = l->first_ms != 0 ? l->first_ms : now_ms;
 	l->at_ms = now_ms;
+	l->is_out_of_sight = false;
 	if (f->keys < l->keys && (l->gone < 0 || loss_expired_or_evicted(f) < l->gone ||
 				  l->keys - f->keys > loss_expired_or_evicted(f) - l->gone))
 		l->shrunk_ms = now_ms;
@@ -746,6 +826,8 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 	if (n && obs->question == ASK_ANSWER && answer_of(n) != ANSWER_OFF)
 		n->copy.backup_ms = answer_of(n) == ANSWER_SAVED ? m->now_ms : 0;
 	g = n && !n->is_sentinel ? group_get(m, n->group_id) : NULL;
+	if (g && n->id == g->loss.master_id && node_is_out_of_sight(n))
+		g->loss.is_out_of_sight = true;
 	master = g ? node_get(m, g->master_id) : NULL;
 	if (!master || master->info_at_ms == 0 || master->info.keys == FACT_UNKNOWN ||
 	    server_was_loading(master))

@@ -72,7 +72,7 @@ bool loss_return_to_earlier(struct loss *l)
 	return true;
 }
 
-/* Makes room for a further loss. Only the largest earlier one can be recognised when it is restored. */
+/* Makes room for a further loss. Only the largest earlier one is recognised if it is restored. */
 static void keep_as_earlier(struct loss *l)
 {
 	struct loss_amount a = data_loss_amount(&l->record), b = data_loss_amount(&l->earlier);
@@ -125,7 +125,8 @@ void loss_alert_update(struct model *m, struct group *g, const struct node *mast
 	    (l->cause == LOSS_DELETED
 		 ? m->now_ms - l->since_ms > DELETED_SHOWN_MS || l->keys >= l->before
 		 : m->now_ms - l->since_ms > DATA_LOSS_ALERT_MS))
-		loss_alert_end(m, g, "the data was not restored; its alert ends after an hour");
+		loss_alert_end(m, g,
+			       "the data is not known to be back; its alert ends after an hour");
 }
 
 int64_t loss_initial_keys(const struct node *master, bool is_restart)
@@ -249,12 +250,13 @@ void loss_record_verdict(struct model *m, struct group *g, const struct data_set
 			keep_as_earlier(&g->loss);
 		else if (r->is_acknowledged)
 			g->loss.earlier = (struct loss_record){0};
-		*r = (struct loss_record){.verdict = verdict,
-					  .at_ms = m->now_ms,
-					  .keys_after = !fork && kept->began_empty
-							    ? 0
-							    : loss_initial_keys(master, is_restart),
-					  .is_restart = is_restart};
+		*r = (struct loss_record){
+		    .verdict = verdict,
+		    .at_ms = m->now_ms,
+		    .keys_after =
+			!fork && kept->began_empty ? 0 : loss_initial_keys(master, is_restart),
+		    .is_restart = is_restart,
+		    .is_unseen = old == &g->loss.served && g->loss.is_out_of_sight};
 		if (fork && is_restart && g->loss.saved_ms != 0)
 			r->from_ms = g->loss.saved_ms;
 		else if (fork && !is_restart)

@@ -114,6 +114,7 @@ static const struct state_field fields_failover_record[] = {
 	INT(failover_record, busy_ms, 0, STATE_LIMIT),
 	FACT(failover_record, stray_bytes),
 	FACT(failover_record, crash_bytes),
+	FACT(failover_record, final_bytes),
 	TIME(failover_record, replicated_ms),
 	BOOL(failover_record, old_closed),
 	SHORT_LIST(failover_record, observers, observer_count, failover_observer,

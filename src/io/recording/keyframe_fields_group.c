@@ -205,6 +205,9 @@ static const struct state_field fields_loss_record[] = {
 	BOOL(loss_record, is_acknowledged),
 	BOOL(loss_record, is_remainder),
 	BOOL(loss_record, is_span_open),
+	BOOL(loss_record, is_unseen),
+	BOOL(loss_record, is_final),
+	BOOL(loss_record, has_backup_loaded),
 };
 RECORD_OF(loss_record, loss_record, NULL);
 
@@ -234,6 +237,9 @@ static const struct state_field fields_loss[] = {
 	TIME(loss, drop_ms),
 	TIME(loss, full_ms),
 	INT(loss, drop_slots, 0, SLOT_COUNT),
+	TEXT(loss, old_run_id),
+	INT(loss, old_stream, 0, MARGIN_ALL),
+	BOOL(loss, is_out_of_sight),
 	BOOL(loss, old_master_hung),
 	BOOL(loss, dumps_only),
 	BOOL(loss, dump_unread),

@@ -487,7 +487,7 @@ void failover_init(const struct model *m, struct failover_record *f, const struc
 	f->deployment_id = g->deployment_id;
 	f->group_id = g->id;
 	f->kind = d != NULL ? d->kind : KIND_UNKNOWN;
-	f->epoch = f->old_offset = f->waited_ms = f->stray_bytes = f->crash_bytes = f->client_lost = FACT_UNKNOWN;
+	f->epoch = f->old_offset = f->waited_ms = f->stray_bytes = f->crash_bytes = f->final_bytes = f->client_lost = FACT_UNKNOWN;
 	f->old_changes = FACT_UNKNOWN;
 	f->wall_ms = m->wall_ms;
 	text_format(f->name, sizeof(f->name), "%s", g->name);

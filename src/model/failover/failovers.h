@@ -201,6 +201,7 @@ struct failover_record {
 	int64_t stray_changes;    /* of keys there, between polls after the promotion; 0 or FACT_UNKNOWN: none were counted */
 	int64_t crash_bytes;      /* of a master that was lost: at most so much of its last writes the new one has
 				   * not; FACT_UNKNOWN */
+	int64_t final_bytes;      /* how far the replaced process, once a replica, was beyond the promotion; FACT_UNKNOWN */
 	int64_t replicated_ms;    /* the new master has all that the lost one had accepted by then; 0: not known */
 	bool old_closed;          /* the lost master's connection was closed, so it accepted nothing later */
 	/* By --probe, as clients felt it (model/probe/probe.h). 0 and FACT_UNKNOWN: not seen */
@@ -265,7 +266,7 @@ int64_t failover_replaced_ms(const struct failover_record *f);
 /* True if the old master's writes were thrown away, and no keeper (lost_writes.h) knows of them. */
 bool failover_discarded(const struct model *m, const struct failover_record *f);
 #define FAILOVER_LOSS_BYTES 48
-/* Writes "up to 5.6 kB of writes", or "writes" where nobody knows how many. */
+/* Writes "up to 5.6 kB of writes"; "at least" if the old master's last poll gave the size; or only "writes". */
 char *failover_discarded_words(const struct failover_record *f, char out[static FAILOVER_LOSS_BYTES]);
 /* First moment, and the last one known so far. */
 int64_t failover_begin_ms(const struct failover_record *f);
@@ -296,7 +297,7 @@ bool failover_may_have_waited(const struct failover_record *f);
 int64_t failover_two_masters_ms(const struct failover_record *f, int64_t now_ms);
 /* True if the old master crashed with writes of clients that had not reached the new one. */
 bool failover_missed_writes(const struct failover_record *f);
-/* Writes that are gone, at most; FACT_UNKNOWN */
+/* Writes that are gone, at most; FACT_UNKNOWN unless the old master exited in sight, or showed its final offset. */
 int64_t failover_lost_bytes(const struct failover_record *f);
 enum abort_cause abort_cause_find(const char *name);
 bool abort_cause_is_message(enum abort_cause c); /* its name is that of the leader's own one */

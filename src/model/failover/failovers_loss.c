@@ -1,5 +1,6 @@
 /* Estimates the writes lost in a failover: those that were never replicated, and those that the old
- * master accepted after the promotion. */
+ * master accepted after the promotion. They have an upper limit only if it exited in redoubt's sight,
+ * or if the same process later shows its final offset. */
 #include <string.h>
 #include <sys/param.h>
 
@@ -10,6 +11,7 @@
 #include "model/failover/failovers_store.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/replication/second_master.h"
+#include "model/sentinel/unlisted.h"
 
 /* If the write store has captured lost writes, it reports them within this time. */
 #define STORE_REPORT_MS 2000
@@ -64,7 +66,8 @@ static void estimate_crash_loss(const struct group *g, struct failover_record *f
 					  (new_info->keys >= 0 && new_info->keys < old_info->keys)))
 		f->missed_bytes = bytes;
 	f->replicated_ms = max_i64(f->replicated_ms, last_replicated_poll_ms(old, promoted));
-	f->old_closed = !old->link.fell_silent && !old->link.lost_with_all;
+	f->old_closed =
+	    !old->link.fell_silent && !old->link.lost_with_all && !node_is_out_of_sight(old);
 	if (old->link.lost_with_all)
 		return;
 	if (old->repl_rate_bytes_s > 0)
@@ -91,9 +94,14 @@ bool failover_missed_writes(const struct failover_record *f)
 
 int64_t failover_lost_bytes(const struct failover_record *f)
 {
-	if (f->crash_bytes == FACT_UNKNOWN)
+	bool has_exited_in_sight = f->old_closed && !f->old_lived;
+
+	if (f->origin == FAILOVER_LOGGED)
 		return f->stray_bytes;
-	return f->crash_bytes + (f->stray_bytes > 0 ? f->stray_bytes : 0);
+	if (!has_exited_in_sight || f->old_wrote)
+		return f->final_bytes;
+	return f->crash_bytes == FACT_UNKNOWN ? FACT_UNKNOWN
+					      : f->crash_bytes + max_i64(f->stray_bytes, 0);
 }
 
 /* --- writes discarded by the old master's resync ---------------------------------------------- */
@@ -123,13 +131,46 @@ static void detect_old_master_writes(struct failover_record *f, const struct nod
 	f->old_changes_ms = old->info_at_ms;
 }
 
+static bool is_replaced_process(const struct failover_record *f, const struct node *old)
+{
+	int64_t begin_ms = failover_begin_ms(f);
+
+	return f->old_lived && old->restarts.last_ms <= begin_ms &&
+	       !node_may_have_started_since(old, begin_ms);
+}
+
+/* A demoted master keeps its offset until its resync. A partial one keeps its id as replid2. */
+static void note_final_offset(struct failover_record *f, const struct node *old,
+			      const struct node *promoted)
+{
+	if (f->final_bytes != FACT_UNKNOWN || !promoted || !node_says_master(promoted) ||
+	    old->info.role != ROLE_REPLICA || !is_replaced_process(f, old))
+		return;
+	const struct info_facts *ours = &old->info, *theirs = &promoted->info;
+
+	if (!replid_is_set(theirs->replid2))
+		return;
+	int64_t bytes = FACT_UNKNOWN;
+
+	if (strcmp(ours->replid, theirs->replid2) == 0)
+		bytes = stray_bytes(old, promoted);
+	else if (strcmp(ours->replid2, theirs->replid2) == 0 &&
+		 strcmp(ours->replid, theirs->replid) == 0)
+		bytes = 0;
+	if (bytes >= max_i64(f->stray_bytes, 0))
+		f->final_bytes = bytes;
+}
+
 void failover_old_master_said(const struct model *m, struct failover_record *f,
 			      const struct node *old)
 {
 	const struct node *promoted = node_get(m, f->new_master_id);
 	const struct group *g = model_group(m, f->group_id);
 
-	if (f->step_ms[STEP_ROLE_MASTER] == 0 || f->discarded_ms != 0)
+	if (f->step_ms[STEP_ROLE_MASTER] == 0)
+		return;
+	note_final_offset(f, old, promoted);
+	if (f->discarded_ms != 0)
 		return;
 	if (old->info.role == ROLE_MASTER && f->over && g &&
 	    failover_same_node(m, g->master_id, old->id)) {
@@ -157,8 +198,11 @@ char *failover_discarded_words(const struct failover_record *f,
 {
 	char bytes[UNITS_BYTES];
 
-	if (f->stray_bytes > 0)
+	if (f->final_bytes > 0)
 		text_format(out, FAILOVER_LOSS_BYTES, "up to %s of writes",
+			    units_bytes(f->final_bytes, bytes));
+	else if (f->stray_bytes > 0)
+		text_format(out, FAILOVER_LOSS_BYTES, "at least %s of writes",
 			    units_bytes(f->stray_bytes, bytes));
 	else
 		text_format(out, FAILOVER_LOSS_BYTES, "writes");
@@ -186,7 +230,7 @@ void failover_tell_loss(struct model *m, struct failover_record *f)
 	if (failover_missed_writes(f) && !f->missed_told) {
 		f->missed_told = true;
 		text_format(detail, sizeof(detail),
-			    "about %s of writes to %s never reached the new master",
+			    "at least %s of writes to %s never reached the new master",
 			    units_bytes(f->missed_bytes, amount), f->old_master);
 		log_loss(m, f, WHAT_SAME_LOSS, detail);
 	}

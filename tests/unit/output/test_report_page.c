@@ -833,7 +833,7 @@ static void a_loss_is_not_dated_by_its_discovery(void **state)
 		tick(&w, 2000);
 	}
 	write_page(&w);
-	expect("**Data:** 21001: 500 keys lost", "| 21001: 500 keys lost");
+	expect("**Data:** 21001: at least 500 keys lost", "| 21001: at least 500 keys lost");
 }
 
 static void counted_stray_writes_are_stated_once(void **state)

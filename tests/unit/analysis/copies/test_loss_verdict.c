@@ -2,6 +2,7 @@
 #include "analysis/plan/plan.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/status_line/headline.h"
+#include "model/failover/failovers.h"
 #include "model/history/history_import.h"
 #include "model/history/import_copies.h"
 #include "output/report.h"
@@ -190,8 +191,9 @@ static void each_rollback_to_one_snapshot_is_a_loss(void **state)
 		restart(0, AS_MASTER);
 		outage_run(&o, 3);
 		assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), 2);
-		assert_has(status_line()->text, is_acknowledged ? "ago lost 2 of 502 keys"
-								: "2 of 502 keys, 7 keys in all");
+		assert_has(status_line()->text, is_acknowledged
+						    ? "ago lost at least 2 of 502 keys"
+						    : "2 of 502 keys, at least 7 keys in all");
 	}
 }
 
@@ -270,6 +272,80 @@ static void a_count_is_a_lower_bound_until_the_old_master_is_demoted(void **stat
 		assert_has(verdict_text, "40 keys lost");
 		assert_has(first_page(), ": 40 keys lost");
 	}
+}
+
+/* An idle master is cut off from everybody. Its own clients then add `keys`. */
+static void hide_master(enum deployment_kind kind, int keys)
+{
+	start(kind, PERSISTS_SNAPSHOTS);
+	outage_run(&o, 15);
+	outage_save(&o, 0);
+	outage_run(&o, 2);
+	outage_fail(&o, 0, IS_CUT_OFF);
+	outage_run(&o, 6);
+	if (keys > 0)
+		outage_write(&o, 0, keys);
+}
+
+static void assert_not_known(void)
+{
+	assert_int_equal(verdict(), VERDICT_NOT_KNOWN);
+	assert_null(strstr(first_page(), "lost no write"));
+	assert_null(strstr(first_page(), "no loss seen"));
+	for (size_t i = 0; i < model_failover_count(o.w.m); i++)
+		assert_int_equal(failover_lost_bytes(model_failover_at(o.w.m, i)), FACT_UNKNOWN);
+}
+
+/* The new master lists the old one as a replica before redoubt has a reply of the old one. */
+static void rejoin_unseen(void)
+{
+	outage_reconnect(&o, 0);
+	outage_replicaof(&o, 0, 1);
+	o.servers[0].setup.is_unresolved = true;
+	outage_run(&o, 8);
+	o.servers[0].setup.is_unresolved = false;
+	outage_run(&o, 8);
+}
+
+static void only_the_hidden_process_proves_that_nothing_was_lost(void **state)
+{
+	(void)state;
+	for (int keys = 0; keys <= 40; keys += 40)
+		FOR_EACH_KIND(kind)
+		{
+			hide_master(kind, keys);
+			outage_promote(&o, 1);
+			outage_run(&o, 5);
+			assert_not_known();
+			rejoin_unseen();
+			if (keys > 0)
+				assert_not_known();
+			else
+				assert_int_equal(verdict(), VERDICT_NO_LOSS);
+		}
+}
+
+static void a_partial_resync_after_a_restart_proves_nothing(void **state)
+{
+	(void)state;
+	FOR_EACH_KIND(kind)
+	{
+		hide_master(kind, 40);
+		outage_promote(&o, 1);
+		outage_run(&o, 5);
+		restart(0, 1);
+		rejoin_unseen();
+		assert_not_known();
+	}
+}
+
+static void a_hidden_master_that_restarts_may_have_lost_writes(void **state)
+{
+	(void)state;
+	hide_master(KIND_REPLICATION, 40);
+	restart(0, AS_MASTER);
+	outage_run(&o, 8);
+	assert_not_known();
 }
 
 static void a_burst_does_not_shorten_the_span_of_a_loss(void **state)
@@ -663,6 +739,9 @@ int main(void)
 	    cmocka_unit_test(each_rollback_to_one_snapshot_is_a_loss),
 	    cmocka_unit_test(a_stale_replica_restores_a_part_of_a_loss),
 	    cmocka_unit_test(a_count_is_a_lower_bound_until_the_old_master_is_demoted),
+	    cmocka_unit_test(only_the_hidden_process_proves_that_nothing_was_lost),
+	    cmocka_unit_test(a_partial_resync_after_a_restart_proves_nothing),
+	    cmocka_unit_test(a_hidden_master_that_restarts_may_have_lost_writes),
 	    cmocka_unit_test(a_burst_does_not_shorten_the_span_of_a_loss),
 	    cmocka_unit_test(a_hang_does_not_lengthen_the_span_of_a_loss),
 	    cmocka_unit_test(the_page_says_which_loss_was_restored),

@@ -158,9 +158,9 @@ static void lost_writes_are_logged_once(void **state)
 	(void)state;
 	assert_cause(&w, "partition");
 	assert_int_equal(count_events(&w, EVENT_WRITES_LOST, &e), 1);
-	assert_has(e->detail, "up to 5.5 kB of writes to 127.0.0.1:21001 are lost");
+	assert_has(e->detail, "at least 5.5 kB of writes to 127.0.0.1:21001 are lost");
 	headline_of_screen(w.m, only_deployment(&w), &well, NULL, w.now, &h);
-	assert_has(h.text, "; up to 5.5 kB of writes were lost");
+	assert_has(h.text, "; at least 5.5 kB of writes were lost");
 	world_end(&w);
 }
 

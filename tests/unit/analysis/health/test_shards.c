@@ -215,7 +215,7 @@ static void data_loss_does_not_hide_slots_without_an_owner(void **state)
 	tick(&w, 1000);
 	cluster_nodes(&w, 7003, LINE_MASTER(CID("7777"), 7003, "myself,", "", 0, ""));
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C(",fail") REPLICA_C(""));
-	assert_has(line_of(&w).text, "lost 40 keys");
+	assert_has(line_of(&w).text, "lost at least 40 keys");
 	assert_string_equal(line_of(&w).effect, "writes may fail");
 	world_end(&w);
 }

@@ -63,7 +63,7 @@ static struct world full_world(struct master_info s)
 
 #define LINK_DOWN_INFO "master_link_status:down\r\nmaster_link_down_since_seconds:2\r\n"
 
-static void empty_restart_is_data_loss_until_keys_return(void **state)
+static void empty_restart_is_data_loss_at_any_later_key_count(void **state)
 {
 	struct world w = full_world((struct master_info){21001, 21001, 900, 5000, 0, 0, 0});
 	(void)state;
@@ -85,10 +85,11 @@ static void empty_restart_is_data_loss_until_keys_return(void **state)
 	assert_int_equal(group_verdict(&w).health, HEALTH_CRITICAL);
 	report_master(&w, (struct master_info){21001, 777, 61, 4900, 0, 0, 0});
 	assert_int_equal(group_verdict(&w).health, HEALTH_CRITICAL);
-	/* New keys do not replace the lost ones, but a restart from a backup does. */
+	/* Neither new keys nor a backup without replication ids prove that the lost ones are back. */
 	report_master(&w, (struct master_info){21001, 778, 1, 5000, 0, 0, 0});
-	assert_int_equal(group_verdict(&w).health, HEALTH_OK);
-	assert_int_equal(events_of(&w, EVENT_DATA_BACK), 1);
+	assert_int_equal(group_verdict(&w).health, HEALTH_CRITICAL);
+	assert_has(group_verdict(&w).text, "loaded a backup, which may be older");
+	assert_int_equal(events_of(&w, EVENT_DATA_BACK), 0);
 	assert_int_equal(events_of(&w, EVENT_DATA_LOST), 1);
 	world_end(&w);
 }
@@ -334,7 +335,7 @@ static void only_a_complete_give_back_undoes_the_loss(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(empty_restart_is_data_loss_until_keys_return),
+	    cmocka_unit_test(empty_restart_is_data_loss_at_any_later_key_count),
 	    cmocka_unit_test(harmless_restarts_are_not_data_loss),
 	    cmocka_unit_test(flush_is_reported_but_expiry_is_not),
 	    cmocka_unit_test(a_flush_can_be_counted_late),

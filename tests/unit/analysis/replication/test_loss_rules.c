@@ -3,6 +3,7 @@
 
 #include "analysis/replication/data_loss.h"
 #include "model/history/import_copies.h"
+#include "model/store.h"
 #include "tests/unit/helpers/kept_world.h"
 #include "tests/unit/helpers/outage.h"
 
@@ -60,11 +61,40 @@ static void unacknowledged_losses_add_up(void **state)
 	assert_has(text, "5007 keys in all");
 	poll_lone((struct lone){.run = 5, .keys = 5000, .loaded = 5000});
 	assert_int_equal(verdict(LONE), VERDICT_LOST);
-	assert_has(text, " 7 keys in all");
+	assert_has(text, "at least 5007 keys in all");
 	acknowledge(60);
 	poll_lone((struct lone){.run = 6});
 	assert_int_equal(verdict(LONE), VERDICT_LOST);
 	assert_has(text, "5000 keys lost:");
+	world_end(&o.w);
+}
+
+static void a_number_of_keys_does_not_end_a_loss(void **state)
+{
+	struct data_loss loss;
+
+	(void)state;
+	watch_lone((struct lone){.run = 1, .keys = 5000, .changes = 5000});
+	poll_lone((struct lone){.run = 2});
+	poll_lone((struct lone){.run = 3, .keys = 5000, .loaded = 5000});
+	assert_int_equal(verdict(LONE), VERDICT_LOST);
+	assert_has(text, "at least 5000 keys lost");
+	assert_int_equal(events_of(&o.w, EVENT_DATA_BACK), 0);
+	/* The plan asks for a check and :ack instead of another restore. */
+	assert_true(data_loss_is_partial(&group_of(&o.w, LONE)->loss.record));
+	acknowledge(60);
+	assert_false(data_loss_of(o.w.m, group_of(&o.w, LONE), o.w.now, &loss));
+	world_end(&o.w);
+}
+
+static void earlier_bytes_do_not_repeat_the_count(void **state)
+{
+	(void)state;
+	watch_lone((struct lone){.run = 1, .keys = 19, .changes = 19});
+	poll_lone((struct lone){.run = 2});
+	group_get(o.w.m, group_of(&o.w, LONE)->id)->loss.record.more_bytes = 1100;
+	assert_int_equal(verdict(LONE), VERDICT_LOST);
+	assert_has(text, "at least 19 keys (1.1 kB) lost:");
 	world_end(&o.w);
 }
 
@@ -225,6 +255,8 @@ int main(void)
 	    cmocka_unit_test(changes_from_before_a_full_resync_are_not_unsaved),
 	    cmocka_unit_test(a_young_master_whose_replicas_have_left_may_have_restarted),
 	    cmocka_unit_test(unacknowledged_losses_add_up),
+	    cmocka_unit_test(a_number_of_keys_does_not_end_a_loss),
+	    cmocka_unit_test(earlier_bytes_do_not_repeat_the_count),
 	    cmocka_unit_test(ack_off_cancels_only_a_running_acknowledgement),
 	    cmocka_unit_test(a_crash_returns_to_the_snapshot_but_a_shutdown_does_not),
 	    cmocka_unit_test(expiry_and_new_keys_do_not_hide_a_lost_aof),

@@ -429,7 +429,7 @@ static void master_restarted_as_empty_replica_reports_lost_keys(void **state)
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:1\r\nuptime_in_"
 			"seconds:90\r\n" KEYS(339));
-	assert_has(line_of(&w).text, "lost 339 keys");
+	assert_has(line_of(&w).text, "lost at least 339 keys");
 	world_end(&w);
 }
 

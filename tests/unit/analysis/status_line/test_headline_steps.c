@@ -335,7 +335,7 @@ static void empty_restart_offers_failover_to_replica_with_data(void **state)
 	has_keys(&w, 21001, 777, "role:master\r\n", 0);
 	w.now += 2000;
 	assert_headline(&w,
-			"DATA LOSS | a restart 2 s ago lost 5000 keys | "
+			"DATA LOSS | a restart 2 s ago lost at least 5000 keys | "
 			"servers accept writes | press f to promote 21002 NOW: it has the data");
 	has_keys(&w, 21002, 21002, replica_info, 0);
 	assert_has(rendered(&w, true), "| restore a backup");

@@ -299,7 +299,7 @@ static void test_two_masters(void **state)
 	v = failovers_new(&c);
 	text = draw_view(v, &c, 40, 120, true);
 	assert_has(line_with(text, "|two masters"), "1000   10000");
-	assert_has(text, "14 kB written to the old master meanwhile were LOST");
+	assert_has(text, "at least 14 kB of writes to the old master meanwhile were LOST");
 	assert_has(line_with(text, "|old demoted"), "11000");
 	assert_has(text, "the old master answered all the time");
 	assert_has(text, "switchover by ann from 192.0.2.7");
