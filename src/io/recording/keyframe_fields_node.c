@@ -97,6 +97,8 @@ static const struct state_field fields_certificate[] = {
 	BOOL(certificate_facts, of_issuer),
 	BOOL(certificate_facts, verified),
 	BOOL(certificate_facts, refused),
+	BOOL(certificate_facts, lacks_host),
+	BOOL(certificate_facts, has_no_address),
 };
 RECORD_OF(certificate, certificate_facts, NULL);
 

@@ -4,6 +4,7 @@
 #include <signal.h>
 
 #include "tests/unit/helpers/secure.h"
+#include "io/redis/certificate.h"
 
 static void a_server_that_hangs_is_silent(void **state)
 {
@@ -281,6 +282,34 @@ static void only_first_probe_has_full_handshake(void **state)
 	live_stop(&s);
 }
 
+/* The facts are read back from the reply that a recording stores. */
+static void assert_names(const char *certificate, bool lacks_host, bool has_no_address)
+{
+	const struct tls_options insecure = { .insecure = true };
+	struct live_server s = { 0 };
+	struct certificate_reply reply;
+	struct certificate_facts facts;
+	struct owner o;
+
+	secure_start(&s, certificate, "no", NULL);
+	owner_init_tls(&o, &insecure);
+	dial(&o, s.tls_port);
+	RUN_UNTIL(&o, is_in(&o, LINK_UP));
+	assert_true(certificate_parse(&facts, certificate_reply(link_certificate(o.link), &reply)));
+	assert_int_equal(facts.lacks_host, lacks_host);
+	assert_int_equal(facts.has_no_address, has_no_address);
+	owner_done(&o);
+	live_stop(&s);
+}
+
+static void handshake_notes_missing_names(void **state)
+{
+	NEEDS_SERVER();
+	assert_names("server", false, false);
+	assert_names("wrong", true, false);
+	assert_names("client", true, true);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -292,6 +321,7 @@ int main(void)
 		cmocka_unit_test(many_small_pipelined),
 		cmocka_unit_test(messages_come),
 		cmocka_unit_test(only_first_probe_has_full_handshake),
+		cmocka_unit_test(handshake_notes_missing_names),
 	};
 
 	return cmocka_run_group_tests(tests, secure_make_all, secure_remove_all);
