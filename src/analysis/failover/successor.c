@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "analysis/drift/modules.h"
@@ -15,6 +16,7 @@
 #include "model/replication/catch_up.h"
 #include "model/replication/full_resync.h"
 #include "model/rewrite_policy.h"
+#include "model/clients/client_errors.h"
 #include "model/cluster/migrations.h"
 #include "analysis/state/server_state.h"
 #include "analysis/state/transition.h"
@@ -226,14 +228,22 @@ static void check_memory(const struct model *m, const struct group *g, const str
 
 /* Reports a replica whose maxclients is lower than the master's, and too low for the current
  * clients. */
-static void check_clients(const struct info_facts *master, const struct info_facts *f,
-			  struct successor *out)
+static void check_clients(const struct node *master, const struct info_facts *master_info,
+			  const struct node *replica, struct successor *out)
 {
-	if (f->maxclients > 0 && f->maxclients < master->maxclients &&
-	    master->connected_clients > f->maxclients &&
-	    report(out, SUCCESSOR_WORSE, "raise its maxclients first",
-		   "would refuse clients: its maxclients is %lld, and the master has %lld clients",
-		   (long long)f->maxclients, (long long)master->connected_clients))
+	const struct info_facts *f = &replica->info;
+	int64_t reserve = clients_unused_reserve(replica, f);
+	int64_t clients =
+	    master_info->connected_clients - max_i64(master_info->priority_clients, 0);
+	bool has_less_room = f->maxclients - reserve <
+			     master_info->maxclients - clients_unused_reserve(master, master_info);
+
+	if (f->maxclients > 0 && has_less_room && clients > f->maxclients - reserve &&
+	    report(
+		out, SUCCESSOR_WORSE, "raise its maxclients first",
+		"would refuse clients: its maxclients is %lld%s, and the master has %lld clients",
+		(long long)f->maxclients, reserve > 0 ? ", partly reserved" : "",
+		(long long)master_info->connected_clients))
 		out->harm = "turn clients away";
 }
 
@@ -680,7 +690,7 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 		check_databases(master, replica, out);
 		check_keys(m, master, replica, out);
 		out->lacks_data = !was_worse && out->state == SUCCESSOR_WORSE;
-		check_clients(master_info, &replica->info, out);
+		check_clients(master, master_info, replica, out);
 		check_password(m, g, replica, out);
 		check_users(master, replica, out);
 		check_rights(master, replica, out);

@@ -78,6 +78,22 @@ static void too_low_maxclients_is_reported(void **state)
 			     SUCCESSOR_FINE, "");
 }
 
+static void reserved_connections_leave_less_room(void **state)
+{
+	struct world w = group_of_three("connected_clients:400\r\nmaxclients:500\r\n",
+					"maxclients:500\r\nconnected_priority_clients:0\r\n");
+
+	(void)state;
+	apply_config_reply(&w, 21002, "priority-subnets", "10.0.0.0/8");
+	apply_config_reply(&w, 21002, "maxclients-reserved", "50");
+	assert_successor(&w, SUCCESSOR_FINE, "");
+	apply_config_reply(&w, 21002, "maxclients-reserved", "200");
+	assert_successor(&w, SUCCESSOR_WORSE,
+			 "would refuse clients: its maxclients is 500, partly reserved, and the "
+			 "master has 400 clients");
+	world_end(&w);
+}
+
 static void missing_password_and_keyspace_events_are_reported(void **state)
 {
 	struct world w = group_of_three("connected_clients:3\r\n", "");
@@ -432,6 +448,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(too_low_maxclients_is_reported),
+	    cmocka_unit_test(reserved_connections_leave_less_room),
 	    cmocka_unit_test(missing_password_and_keyspace_events_are_reported),
 	    cmocka_unit_test(missing_acl_user_is_reported),
 	    cmocka_unit_test(data_above_maxmemory_is_reported),
