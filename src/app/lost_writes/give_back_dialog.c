@@ -306,14 +306,14 @@ void give_back_fill_dialog(const struct app *app, struct sheet *s)
 	s->command[0] = s->target[0] = '\0';
 	summarize(g, &s->summary);
 	set_state(g, s);
+	if (!g->remote) /* first, so that a small terminal shows them */
+		give_back_add_risks(g, s);
 	if (set && set->buffer)
 		add_stored_writes(g, set, s);
 	if (g->plan)
 		add_plan(g, s);
 	if (g->remote)
 		give_remote_add_facts(g, s);
-	else
-		give_back_add_risks(g, s);
 	if (g->refused[0])
 		sheet_line_add(s, HEALTH_CRITICAL, "refused", "%s", g->refused);
 	if (g->stage != GIVE_PLANNED)
