@@ -303,6 +303,7 @@ struct cluster_info_facts {
 	int64_t migrations_running; /* atomic ones; Redis 8.4+ */
 	int64_t meets_sent, meets_received, votes_requested, votes_received; /* unknown until there is one */
 	int64_t switchovers_received; /* as a master, from its replicas; unknown until there is one */
+	int64_t fails_sent, fails_received; /* FAIL messages about any node; likewise */
 };
 
 enum cluster_flag {

@@ -2,7 +2,8 @@
  * block repeated switchovers of a shard:
  *
  * clusterHandleSlaveFailover (Redis, and Valkey before 8.0): a replica requests votes again only
- * four node timeouts after its last election. CLUSTER FAILOVER does not reset that timer.
+ * four node timeouts after its last election. CLUSTER FAILOVER does not reset that timer. It is set
+ * when the master is flagged FAIL, even if another replica wins before this one requests a vote.
  *
  * clusterSendFailoverAuthIfNeeded (also Valkey 8.0): a node does not vote twice about the same
  * master within two node timeouts.
@@ -14,8 +15,9 @@
  *
  * No server field has the time of the last election, so the age of the replication link is used.
  * Whether the replica won or lost, its current link was created after the election. There is no
- * wait if the counters show that the replica has requested no vote since its start and that nobody
- * has tried to replace its master, and if that master and most voters list it as a replica. */
+ * wait if the counters show that the replica has requested no vote since its start, that it cannot
+ * have lost to a rival, and that nobody has tried to replace its master, and if that master and most
+ * voters list it as a replica. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -30,6 +32,7 @@
 #define REPLICA_WAIT_TIMEOUTS 4
 #define VOTER_WAIT_TIMEOUTS   2
 #define REPLY_VALUE_MAX       INT32_MAX
+#define RANK_DELAY_MS         1000 /* an election starts this much later for each rank */
 #define FIRST_LINK_MS         2000
 #define LINK_AGE_ERROR_MS     1000 /* CLIENT LIST reports whole seconds */
 #define PING_LATE_MS          500  /* a ping that is due waits for the next cron */
@@ -155,6 +158,33 @@ static bool never_requested_votes(const struct node *n, int64_t linked_ms)
 	       f->votes_requested <= 0 && f->votes_received <= 0;
 }
 
+/* Besides the winner, a lost election involves a failed master, which is down or has rejoined. */
+static bool has_third_server(const struct model *m, const struct node *n)
+{
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		if (other != n && other->id != n->upstream_id &&
+		    (other->group_id == n->group_id || !node_answers(other)))
+			return true;
+	return false;
+}
+
+/* Valkey 8.0 resets the timer when a replica changes its master (clusterSetPrimary). */
+static bool may_have_lost_to_rival(const struct model *m, const struct node *n)
+{
+	const struct cluster_info_facts *f = &n->cluster_info;
+	bool saw_failure = f->fails_sent > 0 || f->fails_received > 0;
+
+	return saw_failure && !is_valkey_from(n, 8, 0) && has_third_server(m, n);
+}
+
+/* A replica's turn may have been due after the winner's, and so after its own new link. */
+static int64_t last_turn_ms(const struct model *m, const struct node *n, int64_t linked_ms)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	return linked_ms + (g ? (int64_t)g->member_count : 0) * RANK_DELAY_MS;
+}
+
 /* A voter that has missed a demotion lists the old master as a master without slots. */
 static bool lists_as_replica(const struct model *m, const struct node *voter, const struct node *n,
 			     int64_t since_ms)
@@ -207,6 +237,8 @@ static int64_t electable_ms(const struct model *m, const struct node *n, int64_t
 	int64_t seen_ms = promoted_ms(m, n), known_ms = 0, voters_ms = 0;
 	bool is_first_link = linked_from_start(m, n, linked_ms);
 
+	if (!is_first_link && may_have_lost_to_rival(m, n))
+		return last_turn_ms(m, n, linked_ms) + election_cooldown_ms(m, n, timeout_ms);
 	if (!is_first_link && !never_requested_votes(n, linked_ms))
 		return (seen_ms != 0 && seen_ms < linked_ms ? seen_ms : linked_ms) +
 		       election_cooldown_ms(m, n, timeout_ms);
@@ -236,8 +268,8 @@ void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms)
 	a->held_until_ms = electable_ms(m, n, a->failover.linked_ms, timeout_ms);
 	if (a->held_until_ms > now_ms)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits",
-			       "%s, then the command is sent: %s may have been elected a moment "
-			       "ago, and servers refuse to elect it again so soon",
+			       "%s, then the command is sent: %s may have been in an election "
+			       "a moment ago, and the servers allow no other so soon",
 			       units_duration(a->held_until_ms - now_ms, wait),
 			       endpoint_format(&n->addr, addr));
 }

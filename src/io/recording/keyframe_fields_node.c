@@ -118,6 +118,8 @@ static const struct state_field fields_cluster_info[] = {
 	WIDE(cluster_info_facts, votes_received),
 	WIDE(cluster_info_facts, votes_requested),
 	WIDE(cluster_info_facts, switchovers_received),
+	WIDE(cluster_info_facts, fails_sent),
+	WIDE(cluster_info_facts, fails_received),
 };
 RECORD_OF(cluster_info, cluster_info_facts, NULL);
 

@@ -290,6 +290,8 @@ static const struct field info_fields[] = {
 	FIELD_MEMBER(cluster_info_facts, "cluster_stats_messages_meet_received", FIELD_COUNT, meets_received),
 	FIELD_MEMBER(cluster_info_facts, "cluster_stats_messages_auth-ack_received", FIELD_COUNT, votes_received),
 	FIELD_MEMBER(cluster_info_facts, "cluster_stats_messages_auth-req_sent", FIELD_COUNT, votes_requested),
+	FIELD_MEMBER(cluster_info_facts, "cluster_stats_messages_fail_received", FIELD_COUNT, fails_received),
+	FIELD_MEMBER(cluster_info_facts, "cluster_stats_messages_fail_sent", FIELD_COUNT, fails_sent),
 	FIELD_MEMBER(cluster_info_facts, "cluster_stats_messages_meet_sent", FIELD_COUNT, meets_sent),
 	FIELD_MEMBER(cluster_info_facts, "cluster_stats_messages_mfstart_received", FIELD_COUNT, switchovers_received),
 	{ "cluster_state", FIELD_SPECIAL, 0, 0 },

@@ -216,6 +216,58 @@ static void new_replica_waits_until_its_master_knows_its_role(void **state)
 	world_end(&w);
 }
 
+/* The old master 7005 has rejoined the shard. */
+static void add_third_member(struct world *w)
+{
+	cluster_nodes(w, 7005, LINE_SLAVE(CID5, 7005, "myself,", "", CID1, 1));
+	info_replica_as(w, id_at(w, 7005), "cluster", 7005, HOST, 7001, 100, INFO_LINKED);
+}
+
+/* Its timer was set when it learnt of the failure, although it requested no vote. */
+static void replica_that_may_have_lost_to_a_rival_has_the_cooldown(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	set_counters(&w, (struct cluster_info_facts){.fails_received = 1});
+	expect_wait(&w, 12, NULL);
+	add_third_member(&w);
+	expect_wait(&w, 12, "11 s, then");
+	expect_wait(&w, 23, NULL);
+	set_counters(&w, (struct cluster_info_facts){.fails_sent = 1});
+	expect_wait(&w, 12, "11 s, then");
+	set_counters(&w, (struct cluster_info_facts){0});
+	expect_wait(&w, 12, NULL);
+	world_end(&w);
+}
+
+static void a_master_that_is_still_down_may_have_had_two_replicas(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	set_counters(&w, (struct cluster_info_facts){.fails_received = 1});
+	link_refused(&w, 7005);
+	expect_wait(&w, 12, "10 s, then");
+	world_end(&w);
+}
+
+static void an_earlier_victory_does_not_date_a_lost_election(void **state)
+{
+	struct world w = cluster_world();
+	struct failover_record *f = failover_open(w.m, group_get(w.m, node_at(&w, 7001)->group_id),
+						  id_at(&w, 7001), CAUSE_MANUAL);
+
+	(void)state;
+	f->new_master_id = id_at(&w, 7004);
+	f->step_ms[STEP_ROLE_MASTER] = w.now - 40000;
+	f->over = true;
+	add_third_member(&w);
+	set_counters(&w, (struct cluster_info_facts){.votes_requested = 5, .fails_received = 1});
+	expect_wait(&w, 12, "11 s, then");
+	world_end(&w);
+}
+
 /* The replication link is new only because the replica has just started. */
 static void restarted_replica_causes_no_delay(void **state)
 {
@@ -329,6 +381,18 @@ static void valkey_8_0_has_half_the_cooldown(void **state)
 	world_end(&w);
 }
 
+static void valkey_8_0_forgets_a_lost_election(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	runs_valkey(&w, "8.0.1");
+	add_third_member(&w);
+	set_counters(&w, (struct cluster_info_facts){.fails_received = 1});
+	expect_wait(&w, 8, NULL);
+	world_end(&w);
+}
+
 /* CONFIG RESETSTAT clears its counters, and the voters of 8.0 have a cooldown. */
 static void valkey_9_needs_a_counted_meet(void **state)
 {
@@ -392,6 +456,10 @@ int main(void)
 	    cmocka_unit_test(master_that_was_replaced_keeps_the_cooldown_of_the_voters),
 	    cmocka_unit_test(new_replica_waits_until_most_voters_know_its_role),
 	    cmocka_unit_test(new_replica_waits_until_its_master_knows_its_role),
+	    cmocka_unit_test(replica_that_may_have_lost_to_a_rival_has_the_cooldown),
+	    cmocka_unit_test(a_master_that_is_still_down_may_have_had_two_replicas),
+	    cmocka_unit_test(an_earlier_victory_does_not_date_a_lost_election),
+	    cmocka_unit_test(valkey_8_0_forgets_a_lost_election),
 	    cmocka_unit_test(valkey_9_needs_a_counted_meet),
 	    cmocka_unit_test(restarted_replica_causes_no_delay),
 	    cmocka_unit_test(link_after_lost_connection_may_follow_an_election),
