@@ -71,6 +71,14 @@ static bool may_need_manual_failover(const struct model *m, const struct node *n
 					    : node_is_hidden(model_node(m, n->upstream_id)));
 }
 
+/* A standalone replica's promotion is saved only if it persists its data. */
+static bool may_restart_as_master(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	return n->info.role == ROLE_MASTER || (d && d->kind == KIND_REPLICATION);
+}
+
 /* Such a replica may refuse writes once promoted. Since 7.0 its reply to PING shows that, so its
  * settings are not needed. */
 static bool cannot_save(const struct node *n)
@@ -202,7 +210,7 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		return n->info.mode == MODE_CLUSTER && n->info.role == ROLE_REPLICA &&
 		       n->info.valkey && node_version_from(n, 9, 2);
 	case CONFIG_SAVES:
-		return cannot_save(n) || (n->info.role == ROLE_MASTER && n->info.aof_enabled == 0);
+		return cannot_save(n) || (n->info.aof_enabled == 0 && may_restart_as_master(m, n));
 	case CONFIG_PRIORITY:
 		return was_promoted_although_barred(m, n);
 	case CONFIG_ENDPOINTS:

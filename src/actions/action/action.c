@@ -106,6 +106,7 @@ void action_brief(struct action *a, const struct model *m, int64_t now_ms)
 	struct preflight_result result;
 	a->sheet.files_key = NULL;
 	a->sheet.needs_files_choice = false;
+	a->saves_promotion = config_files_saves_promotion(a, m);
 	a->kind->brief(a, m, now_ms);
 	shown_describe_departures(a);
 	action_loss_of(a, m, &a->loss);
@@ -114,8 +115,7 @@ void action_brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (result.verdict == PREFLIGHT_DELAY || result.verdict == PREFLIGHT_WAIT)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits", "%s%s", result.reason,
 			       result.progress);
-	if (a->kind->urgency != URGENCY_NONE && a->kind != &action_fix && a->kind != &action_set_setting &&
-	    !a->kind->adds_member && a->blocked[0] == '\0')
+	if (a->kind->role_files != ROLE_FILES_NONE && a->blocked[0] == '\0')
 		config_files_describe(a, m);
 	if (a->kind->changes_roles && a->blocked[0] == '\0')
 		manager_warning_add(&a->sheet, m, model_group(m, a->on.group_id));

@@ -128,6 +128,7 @@ struct action_kind {
 	bool needs_confirm;   /* changes something: the name must be typed */
 	bool changes;         /* refused in read-only */
 	bool changes_roles;   /* without this, consent/action_consent.h lets it change none */
+	enum role_files role_files; /* whose roles it may have to save */
 	bool adds_member;     /* its commands go to on.newcomer, which is no node of the model */
 	enum undoable undoable; /* what a Kubernetes operator could revert */
 	enum action_urgency urgency;
@@ -199,6 +200,7 @@ struct action {
 	bool needs_dialog;              /* its commands are unsafe on their own, and are not offered for copying */
 	bool has_paused;                /* a backup has paused writes at its target, and has not ended */
 	enum rewrite_choice files_choice; /* whether the operator wants CONFIG REWRITE this time */
+	bool saves_promotion;           /* only the candidate's file is rewritten; as the dialog last showed it */
 	size_t command_count;           /* of those, sent so far */
 	size_t answered, agreed;        /* replies so far, and those that were OK */
 	size_t missing;                 /* those of `answered` that timed out, or were lost with the connection */

@@ -16,6 +16,7 @@ struct change {
 	const struct group *g;
 	const struct node *only; /* the one server whose role changes; NULL: any member */
 	bool is_of_role;         /* else of a setting */
+	bool saves_promotion;
 	enum rewrite_choice choice;
 };
 
@@ -27,15 +28,16 @@ static struct change change_of(const struct action *a, const struct model *m)
 {
 	struct change c = {.d = model_deployment(m, a->on.deployment_id),
 			   .g = model_group(m, a->on.group_id),
-			   .is_of_role = a->kind->changes_roles || a->kind == &action_repair,
+			   .is_of_role = a->kind->role_files != ROLE_FILES_NONE,
+			   .saves_promotion = a->saves_promotion,
 			   .choice = a->files_choice};
 
 	if (a->kind->adds_member) {
 		c.only = newcomer_server(a);
 		c.is_of_role = newcomer_changes_role(a);
-	} else if (a->kind == &action_demote) {
+	} else if (a->kind->role_files == ROLE_FILES_TARGET) {
 		c.only = model_node(m, a->target_ids[0]);
-	} else if (a->kind == &action_repoint && a->on.step.intent == INTENT_ATTACH) {
+	} else if (a->on.step.intent == INTENT_ATTACH) {
 		c.only = model_node(m, a->on.step.node_id);
 	}
 	return c;
@@ -57,32 +59,26 @@ static bool has_file(const struct node *n)
 	return !server_role_persistence_error(n);
 }
 
-/* CONFIG GET stands for all of CONFIG, because a trial of CONFIG REWRITE would change the file. */
-static bool allows_config(const struct node *n)
+static bool has_config_command(const struct node *n)
 {
-	return n->config_refused == ERROR_NONE;
+	return n->config_refused != ERROR_UNKNOWN_COMMAND;
 }
 
-static bool denies_config(const struct node *n)
+static bool lacks_config_command(const struct node *n)
 {
-	return !allows_config(n);
+	return !has_config_command(n);
 }
 
 /* False also if the group has gone, as it may during an action. */
-static bool is_config_denied(const struct model *m, const struct change *c)
+static bool is_config_disabled(const struct model *m, const struct change *c)
 {
-	return any_server(m, c, denies_config) && !any_server(m, c, allows_config);
-}
-
-static bool can_save_role(const struct node *n)
-{
-	return has_file(n) && allows_config(n);
+	return any_server(m, c, lacks_config_command) && !any_server(m, c, has_config_command);
 }
 
 /* Where CONFIG does not even exist, the file is most likely a provider's. */
 static bool has_editable_file(const struct node *n)
 {
-	return has_file(n) && n->config_refused != ERROR_UNKNOWN_COMMAND;
+	return has_file(n) && has_config_command(n);
 }
 
 static bool is_unset(const struct model *m, const struct change *c)
@@ -101,8 +97,8 @@ static enum rule rule_of(const struct model *m, const struct change *c)
 	if (!c->is_of_role || c->d->kind == KIND_CLUSTER)
 		return RULE_IF_CHOSEN;
 	if (c->d->kind == KIND_SENTINEL)
-		return is_config_denied(m, c) ? RULE_NEVER : RULE_UNLESS_DECLINED;
-	return any_server(m, c, can_save_role) ? RULE_NEEDS_CHOICE : RULE_NEVER;
+		return is_config_disabled(m, c) ? RULE_NEVER : RULE_UNLESS_DECLINED;
+	return any_server(m, c, has_editable_file) ? RULE_NEEDS_CHOICE : RULE_NEVER;
 }
 
 static bool rewrites(const struct model *m, const struct change *c)
@@ -148,15 +144,35 @@ bool action_tracks_role(const struct action *a, const struct model *m, const str
 	       (c.only ? n == c.only : node_answers(n)) && has_editable_file(n);
 }
 
-/* Apart from a failover, only a promotion in an outage and a repair change several servers. */
+/* An action that changes several servers, and is never planned, always ends an outage. */
 static bool is_in_outage(const struct action *a, const struct model *m, const struct change *c)
 {
 	if (failover_writes_fail(a, m))
 		return true;
-	if (a->kind != &action_failover)
-		return !c->only;
-	return preflight_urgency(a, m) == URGENCY_EMERGENCY ||
-	       (a->on.is_attended && failover_awaits_master(a, m));
+	if (c->only)
+		return false;
+	return a->kind->urgency != URGENCY_PLANNED ||
+	       preflight_urgency(a, m) == URGENCY_EMERGENCY || failover_awaits_master(a, m);
+}
+
+/* Returns the server that an outage makes the action promote without a choice, or NULL. */
+static const struct node *promoted_unasked(const struct action *a, const struct model *m)
+{
+	const struct change c = change_of(a, m);
+	const struct node *n = model_node(m, a->candidate_id);
+
+	if (!n || !node_says_replica(n) || !has_editable_file(n) || c.only)
+		return NULL;
+	if (c.choice != FILES_UNCHOSEN || rule_of(m, &c) != RULE_NEEDS_CHOICE)
+		return NULL;
+	return is_in_outage(a, m, &c) ? n : NULL;
+}
+
+bool config_files_saves_promotion(const struct action *a, const struct model *m)
+{
+	const struct node *n = promoted_unasked(a, m);
+
+	return n && restart_has_data(n);
 }
 
 /* --- dialogs ---------------------------------------------------------------------------------- */
@@ -193,6 +209,11 @@ static enum deployment_kind kind_of(const struct model *m, const struct group *g
 	return d ? d->kind : KIND_UNKNOWN;
 }
 
+static bool rewrites_any(const struct model *m, const struct change *c)
+{
+	return c->saves_promotion || rewrites(m, c);
+}
+
 /* In a drain, a group that needs a choice decides what the key does. */
 static void offer(struct sheet *s, const struct model *m, const struct change *c, bool may_wait)
 {
@@ -202,7 +223,7 @@ static void offer(struct sheet *s, const struct model *m, const struct change *c
 		return;
 	s->needs_files_choice =
 	    rule == RULE_NEEDS_CHOICE && c->choice == FILES_UNCHOSEN && may_wait;
-	s->files_choice = rewrites(m, c) ? FILES_KEEP : FILES_REWRITE;
+	s->files_choice = rewrites_any(m, c) ? FILES_KEEP : FILES_REWRITE;
 	s->files_key = s->needs_files_choice           ? "choose"
 		       : s->files_choice == FILES_KEEP ? "do not rewrite"
 						       : "rewrite files";
@@ -225,6 +246,8 @@ static const char *files_text(const struct model *m, const struct change *c, boo
 		return changes_all || !is_unset(m, c)
 			   ? "will be rewritten on every member (CONFIG REWRITE)"
 			   : "will be rewritten where the role changes (CONFIG REWRITE)";
+	if (c->saves_promotion)
+		return "will be rewritten only on the new master (CONFIG REWRITE)";
 	if (c->d->kind == KIND_SENTINEL)
 		return "not rewritten by redoubt; Sentinel still rewrites some";
 	if (group_manager(m, c->g))
@@ -245,9 +268,9 @@ static void describe(struct sheet *s, const struct model *m, const struct change
 	offer(s, m, c, may_wait);
 	if (!s->needs_files_choice)
 		add_once(s, HEALTH_OK, "config files", files_text(m, c, changes_all));
-	if (rewrites(m, c) && rule_of(m, c) == RULE_NEEDS_CHOICE)
+	if (rewrites_any(m, c) && rule_of(m, c) == RULE_NEEDS_CHOICE)
 		add_once(s, HEALTH_WARNING, "restart", REWRITE_RISK);
-	if (rewrites(m, c) || c->d->kind == KIND_SENTINEL)
+	if (rewrites_any(m, c) || c->d->kind == KIND_SENTINEL)
 		warn_of_modules(m, c->g, modules);
 	add_once(s, HEALTH_WARNING, "restart", modules);
 }
@@ -256,8 +279,10 @@ void config_files_describe(struct action *a, const struct model *m)
 {
 	const struct change c = change_of(a, m);
 
-	describe(&a->sheet, m, &c, a->kind == &action_failover || a->kind == &action_repair,
+	describe(&a->sheet, m, &c, a->kind->role_files == ROLE_FILES_GROUP,
 		 !is_in_outage(a, m, &c));
+	if (promoted_unasked(a, m) && !a->saves_promotion)
+		add_once(&a->sheet, HEALTH_WARNING, "if rewritten", REWRITE_WITHOUT_DATA);
 }
 
 void config_files_describe_planned(struct sheet *s, const struct model *m, uint32_t group_id,

@@ -7,9 +7,12 @@
  *   a setting                        is saved only if the operator asks for it
  *   a role under Sentinel            is saved, as Sentinel itself would
  *   a standalone role                needs a choice, because a restart undoes an unsaved one
- *   the same in an outage            is saved only if the operator asks for it
+ *   the same in an outage            is saved on the promoted server, if that persists its data;
+ *                                    elsewhere only if the operator asks for it
  *   under a failover manager, or
- *   a role without CONFIG GET        is never saved
+ *   on servers without CONFIG        is never saved
+ *
+ * Only a trial shows whether the user may send CONFIG REWRITE, so the result reports a refusal.
  */
 #ifndef ACTION_CONFIG_FILES_H
 #define ACTION_CONFIG_FILES_H
@@ -21,6 +24,14 @@ struct action;
 
 #define FILES_CHOICE_IS_MISSING "first choose with Ctrl-F whether to rewrite the files"
 
+/* The standalone or Sentinel-managed servers whose roles a kind of action changes. */
+enum role_files {
+	ROLE_FILES_NONE,
+	ROLE_FILES_TARGET,  /* its first target */
+	ROLE_FILES_CHANGED, /* the members that have a wrong role or master */
+	ROLE_FILES_GROUP,   /* every member */
+};
+
 /* Warnings about a later restart, each empty if it does not apply. They never fail an action. */
 struct restart_notes {
 	char absent[SENTENCE_BYTES]; /* members that missed the change */
@@ -28,7 +39,10 @@ struct restart_notes {
 	bool has_rewritten; /* REWRITE_CAVEAT applies */
 };
 
-/* Returns what this action does, which is never REWRITE_UNSET. */
+/* True if the promoted server's file is the only one to rewrite. The promotion ends the outage on
+ * which this depends, so the action keeps the answer in saves_promotion. */
+bool config_files_saves_promotion(const struct action *a, const struct model *m);
+/* Returns what this action does apart from saves_promotion, which is never REWRITE_UNSET. */
 enum rewrite_policy action_rewrite_policy(const struct action *a, const struct model *m);
 /* Before the first command: true if n has its final role already, and so keeps its file. */
 bool action_spares_file(const struct action *a, const struct model *m, const struct node *n);

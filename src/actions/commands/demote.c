@@ -553,6 +553,7 @@ const struct action_kind action_demote = {
     .needs_confirm = true,
     .changes = true,
     .changes_roles = true,
+    .role_files = ROLE_FILES_TARGET,
     .urgency = URGENCY_EMERGENCY,
     .live = true,
     .applies = applies,

@@ -128,7 +128,7 @@ static bool rewrite_command(const struct action *a, const struct model *m,
 	    (a->on.step.intent != INTENT_ATTACH && !action_spares_file(a, m, master));
 
 	if (action_rewrite_policy(a, m) == REWRITE_NEVER)
-		return false;
+		return a->saves_promotion && index == 0 && COMMAND(master->id, "CONFIG", "REWRITE");
 	if (saves_master && index-- == 0)
 		return COMMAND(master->id, "CONFIG", "REWRITE");
 	for (size_t i = 0; i < r->plan.replica_count; i++)
@@ -479,6 +479,7 @@ const struct action_kind action_repoint = {
     .needs_confirm = true,
     .changes = true,
     .changes_roles = true,
+    .role_files = ROLE_FILES_CHANGED,
     .urgency = URGENCY_EMERGENCY,
     .undoable = UNDOABLE_ROLES,
     .live = true,

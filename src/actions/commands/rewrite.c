@@ -65,6 +65,8 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 	if (restart_module_warning(n, module))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "restart", "%s", module);
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "restart", REWRITE_CAVEAT);
+	if (role_is_unsaved(n) && node_says_master(n) && !restart_has_data(n))
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "restart", REWRITE_WITHOUT_DATA);
 	if (settings_are_read(n)) {
 		describe_settings(a, m, n);
 		return;

@@ -180,6 +180,7 @@ const struct action_kind action_failover = {
     .needs_confirm = true,
     .changes = true,
     .changes_roles = true,
+    .role_files = ROLE_FILES_GROUP,
     .urgency = URGENCY_PLANNED,
     .live = true,
     .prepare = prepare,

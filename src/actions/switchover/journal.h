@@ -29,6 +29,7 @@ struct journal_node {
 	bool is_sentinel;
 	bool was_broken; /* a replica that had no link beforehand; not stored in the journal file */
 	bool keeps_file; /* its role was right beforehand, so it is not saved; not stored either */
+	bool saves_promotion; /* as master, it is rewritten under REWRITE_NEVER too; not stored */
 	enum consent_verdict skipped; /* why the action left it out; not stored either */
 	int64_t
 	    master_stream; /* of a second master that a repair's dialog has shown, or 0; not stored */

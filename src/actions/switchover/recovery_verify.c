@@ -195,6 +195,15 @@ static void report_files(struct recovery *r, uint64_t nodes, enum verification l
 	       level == VERIFY_NO_FILE ? "on the command line" : "in the configuration file", fix);
 }
 
+static uint64_t files_to_rewrite(const struct recovery *r)
+{
+	size_t master = r->result.master;
+
+	if (r->journal->rewrite != REWRITE_NEVER)
+		return UINT64_MAX;
+	return r->journal->nodes[master].saves_promotion ? NODE_BIT(master) : 0;
+}
+
 bool recovery_verify(struct recovery *r)
 {
 	const struct journal *j = r->journal;
@@ -236,13 +245,14 @@ bool recovery_verify(struct recovery *r)
 		else if (has_role || recovery_points_at(r, i, master))
 			unwritten |= NODE_BIT(i);
 	}
+	uint64_t left_out = unwritten & ~files_to_rewrite(r);
+
+	unwritten &= ~left_out;
 	report_files(r, r->failed_files | unwritten, VERIFY_STALE_FILE,
-		     j->rewrite == REWRITE_NEVER ? "redoubt has rewritten no file"
-		     : r->file_error[0]          ? r->file_error
-						 : "no reply to CONFIG REWRITE");
+		     r->file_error[0] ? r->file_error : "no reply to CONFIG REWRITE");
+	report_files(r, left_out, VERIFY_STALE_FILE,
+		     files_to_rewrite(r) ? "not rewritten" : "redoubt has rewritten no file");
 	report_files(r, without_file, VERIFY_NO_FILE, "no configuration file");
-	if (j->rewrite == REWRITE_NEVER)
-		unwritten = 0;
 	if (r->now_ms - r->verifying_ms > ALL_LINKED_MS &&
 	    r->now_ms - r->resyncing_ms > ALL_LINKED_MS)
 		return true;

@@ -122,6 +122,7 @@ const struct action_kind action_repair = {
     .impact = "clients of a demoted server must reconnect",
     .needs_confirm = true,
     .changes = true,
+    .role_files = ROLE_FILES_GROUP,
     .urgency = URGENCY_IMMEDIATE,
     .applies = applies,
     .prepare = prepare,

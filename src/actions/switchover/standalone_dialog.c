@@ -154,6 +154,8 @@ static void describe_commands(struct action *a, const struct model *m, const str
 			steps_describe_command(a, m, &c, "");
 	if (action_rewrite_policy(a, m) != REWRITE_NEVER)
 		sheet_line_add(&a->sheet, HEALTH_OK, "", "every member  CONFIG REWRITE");
+	else if (a->saves_promotion && ACTION_COMMAND(&c, t->run.new_id, "CONFIG", "REWRITE"))
+		steps_describe_command(a, m, &c, "");
 	steps_label(a, first, "commands");
 	sheet_mark_commands(&a->sheet, first, SHEET_COMMAND);
 }

@@ -86,6 +86,8 @@ bool standalone_follow_up_at(const struct action *a, const struct model *m, size
 	for (size_t i = 0; i < t->other_count; i++)
 		if (t->others[i].was_reachable)
 			ids[++count] = t->others[i].id;
+	if (index == count && a->saves_promotion)
+		return ACTION_COMMAND(out, a->candidate_id, "CONFIG", "REWRITE");
 	if (index >= count)
 		return index <= 2 * count && action_rewrite_policy(a, m) != REWRITE_NEVER &&
 		       ACTION_COMMAND(out, ids[index - count], "CONFIG", "REWRITE");

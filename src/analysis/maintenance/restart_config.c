@@ -58,6 +58,20 @@ enum restart_role restart_role_of(const struct model *m, const struct node *n, c
 	return RESTART_ROLE_UNSURE;
 }
 
+/* Without CONFIG GET, only a save shows the save points. Before 7.0, only its duration is listed. */
+bool restart_has_data(const struct node *n)
+{
+	const struct info_facts *f = &n->info;
+	bool is_reported;
+	bool has_save_points = server_config_of(n, CONFIG_SAVES, &is_reported) != 0;
+
+	if (f->aof_enabled == 1)
+		return true;
+	if (is_reported)
+		return has_save_points;
+	return f->rdb_saves != FACT_UNKNOWN ? f->rdb_saves > 0 : f->last_save_s >= 0;
+}
+
 bool restart_module_warning(const struct node *n, char out[static SENTENCE_BYTES])
 {
 	struct module_difference module;

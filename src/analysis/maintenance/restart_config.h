@@ -14,6 +14,8 @@
 	"replicaof there can restore an old role, and a user line there prevents the start"
 #define REWRITE_RISK                                                                               \
 	"a server with a user or module in an include or on its command line may not start again"
+#define REWRITE_WITHOUT_DATA                                                                       \
+	"no AOF or snapshot is known: the master may restart empty, and erase its replicas"
 
 enum restart_role {
 	RESTART_ROLE_UNCHANGED, /* no change since the start is known, or the cluster saves it */
@@ -26,6 +28,8 @@ enum restart_role {
 enum restart_role restart_role_of(const struct model *m, const struct node *n, const char **why);
 /* Returns why CONFIG REWRITE cannot or must not save n's role, or NULL. */
 const char *restart_rewrite_obstacle(const struct model *m, const struct node *n);
+/* True if n is known to persist its data: it has an AOF or save points, or has saved a snapshot. */
+bool restart_has_data(const struct node *n);
 /* Writes what to check if n has a file and a module that is not built in; else returns false. */
 bool restart_module_warning(const struct node *n, char out[static SENTENCE_BYTES]);
 /* Returns how a rewritten file may keep n from starting, as a static clause; or NULL. */

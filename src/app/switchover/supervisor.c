@@ -187,9 +187,13 @@ static void set_expectations(struct supervisor *s)
 	s->journal.rewrite = action_rewrite_policy(s->action, m);
 	s->journal.has_manager =
 	    deployment_manager(m, model_deployment(m, s->action->on.deployment_id)) != NULL;
-	for (size_t i = 0; i < s->journal.node_count; i++)
-		s->journal.nodes[i].keeps_file =
-		    ids_contain(s->spared_ids, s->spared_count, s->journal.nodes[i].node_id);
+	for (size_t i = 0; i < s->journal.node_count; i++) {
+		struct journal_node *n = &s->journal.nodes[i];
+
+		n->keeps_file = ids_contain(s->spared_ids, s->spared_count, n->node_id);
+		n->saves_promotion =
+		    s->action->saves_promotion && n->node_id == s->action->candidate_id;
+	}
 	for (size_t i = 0; i < s->broken_count; i++) {
 		size_t node = journal_find_node(&s->journal, s->broken_ids[i]);
 

@@ -64,41 +64,67 @@ def restart_after_switchover(layout, lines, risk, reason):
         return "after the restart: " + " ".join(roles)
 
 
+def promote(d, *options):
+    d.nodes[0].stop()
+    return expect(d.run("--switchover", d.nodes[0].addr, "--to", d.nodes[1].addr, "--yes", "--may-lose-writes",
+                        *options), 0)
+
+
 def default_breaks_no_file():
     with Deployment("standalone", "include", USER) as d:
         files = [node.file.read_text() for node in d.nodes]
         expect(d.run("--switchover", d.nodes[0].addr, "--yes"), 5)
         assert d.nodes[0].is_master()
-        d.nodes[0].stop()
-        assert "old role" in warnings(expect(d.run("--switchover", d.nodes[0].addr, "--yes", "--may-lose-writes"), 0))
+        assert "old role" in warnings(promote(d, "--rewrite-config", "never"))
         assert files == [node.file.read_text() for node in d.nodes]
         assert d.nodes[0].start() and "failed" not in restart_all(d)
 
 
+def operator(d, *rules):
+    for node in d.nodes:
+        node.call("ACL", "SETUSER", "op", "on", ">secret", "~*", "&*", "+@all", "-config", *rules)
+    return "--user", "op", "-a", "secret"
+
+
+def restart_after_an_outage(line, is_limited, is_saved):
+    with Deployment("standalone", "file", [line]) as d:
+        _, new, other = d.nodes
+        file = other.file.read_text()
+        advice = warnings(promote(d, *(operator(d, "+config|rewrite") if is_limited else ())))
+        assert ("remove replicaof" in advice) != is_saved and f"for {other.addr}" in advice, advice
+        assert other.file.read_text() == file
+        new.stop()
+        assert new.start() and new.is_master() == is_saved
+
+
 def plan_after_an_outage():
     with Deployment("standalone") as d:
-        d.nodes[0].stop()
-        expect(d.run("--switchover", d.nodes[0].addr, "--yes", "--may-lose-writes"), 0)
+        promote(d)
         d.targets = [node.addr for node in d.nodes[1:]]
         plan = d.run("--once", "--format", "text").stdout
-        assert "a restart would undo them" in plan and "may not start" in plan, plan
+        assert f"role of {d.nodes[2].addr}: a restart would undo it" in plan and "may not start" in plan, plan
         assert "CONFIG REWRITE" not in plan, plan
         plan = d.run("--once", "--format", "text", *TRY).stdout
         assert "press ! and then Enter" in plan and "CONFIG REWRITE" not in plan, plan
-        for node in d.nodes[1:]:
-            node.call("CONFIG", "REWRITE")
+        d.nodes[2].call("CONFIG", "REWRITE")
         assert "would undo" not in d.run("--once", "--format", "text").stdout
 
 
-def user_without_config_get(kind, *rules):
+def user_without_config_get(kind):
     with Deployment(kind) as d:
-        for node in d.nodes:
-            node.call("ACL", "SETUSER", "op", "on", ">secret", "~*", "&*", "+@all", "-config", *rules)
-        result = expect(d.run("--switchover", d.nodes[0].addr, "--yes", "--user", "op", "-a", "secret"), 0)
-        assert "redoubt has rewritten no file" in warnings(result), result.stdout
-        for node in d.nodes:
-            assert "cmdstat_acl|list" not in node.client.info("commandstats")
-            assert "config|rewrite" not in str(node.call("ACL", "LOG"))
+        login = operator(d, "+config|rewrite", "+config|set")
+        if kind == "standalone":
+            expect(d.run("--switchover", d.nodes[0].addr, "--yes", *login), 5)
+        assert "old role" not in warnings(expect(switch_over(d, *login), 0))
+        for sentinel in d.sentinels:
+            sentinel.stop()
+        assert restart_all(d) == ["replica", "master", "replica"]
+
+
+def user_without_config():
+    with Deployment("sentinel") as d:
+        advice = warnings(expect(switch_over(d, *operator(d, "+config|set")), 0))
+        assert "CONFIG REWRITE: NOPERM" in advice and d.nodes[0].addr in advice, advice
 
 
 def never_prints_a_line_that_works():
@@ -192,7 +218,7 @@ def loading_replica():
         loader.call("CONFIG", "SET", "key-load-delay", 0)
         result = expect(running.result(), 0)
         assert "is loading its data" in result.stdout and "REPLICAOF" not in result.lines[-1]["detail"], result.stdout
-        assert f"replicaof {new.host} {new.port}" in loader.file.read_text()
+        assert f"replicaof {new.host} {new.port}" in loader.file.read_text().replace('"', "")
         return result.lines[-1]["detail"]
 
 
@@ -255,11 +281,15 @@ run_tests({
     "of two equal replicas the idle one is promoted": functools.partial(saving_replica, 100),
     "only the shard's own open slots refuse its switchover": open_slots,
     "never sends no rewrite under Sentinel": never_under_sentinel,
-    "by default, neither a switchover nor an outage breaks a file": default_breaks_no_file,
+    "no file is broken by a script without a choice, or by an outage with never": default_breaks_no_file,
+    "an outage saves the promotion": functools.partial(restart_after_an_outage, "save 3600 1", False, True),
+    "also without CONFIG GET": functools.partial(restart_after_an_outage, "appendonly yes", True, True),
+    "but not that of a cache": functools.partial(restart_after_an_outage, 'save ""', False, False),
+    "nor of a cache without CONFIG GET": functools.partial(restart_after_an_outage, 'save ""', True, False),
     "after an outage, the plan shows both ways to save the roles": plan_after_an_outage,
-    "a denied CONFIG means never": functools.partial(user_without_config_get, "standalone", "-acl"),
-    "so does a denied CONFIG GET": functools.partial(user_without_config_get, "standalone", "+config|rewrite"),
-    "a denied CONFIG means never under Sentinel": functools.partial(user_without_config_get, "sentinel"),
+    "a denied CONFIG GET leaves the choice": functools.partial(user_without_config_get, "standalone"),
+    "and the rewrite under Sentinel": functools.partial(user_without_config_get, "sentinel"),
+    "a denied rewrite is reported": user_without_config,
     "never prints a line that works": never_prints_a_line_that_works,
     "never advises no rewrite": never_advises_no_rewrite,
     "a rewrite before the switchover proves nothing": earlier_rewrite,

@@ -1,16 +1,19 @@
-/* Without rewrite-config, a file is rewritten only on request, or where a Sentinel would do it. */
+/* Without rewrite-config, a file is rewritten only on request, where a Sentinel would do it, or
+ * after a promotion in an outage. */
 #include <sys/stat.h>
 
 #include "actions/membership/newcomer.h"
 #include "actions/plan/step_commands.h"
 #include "actions/setting/set_setting.h"
+#include "analysis/maintenance/restart_config.h"
 #include "base/state_dir.h"
 #include "tests/unit/helpers/outage_seams.h"
 
-#define BIT(server) (1 << (server))
-#define ALL_MEMBERS (BIT(OLD) | BIT(NEW) | BIT(OTHER))
-#define DRAIN       "--drain 10.0.0.1 --yes"
-#define NO_CONFIG   "ERR unknown command 'CONFIG', with args beginning with: "
+#define BIT(server)   (1 << (server))
+#define ALL_MEMBERS   (BIT(OLD) | BIT(NEW) | BIT(OTHER))
+#define DRAIN         "--drain 10.0.0.1 --yes"
+#define NO_CONFIG     "ERR unknown command 'CONFIG', with args beginning with: "
+#define NO_PERMISSION "NOPERM this user has no permissions"
 
 enum { REFUSED = 5 };
 
@@ -74,8 +77,12 @@ static int reminded(void)
 static void a_standalone_script_is_told_both_ways(void **state)
 {
 	(void)state;
-	for (int is_drain = 0; is_drain <= 1; is_drain++) {
+	for (int variant = 0; variant < 4; variant++) {
+		bool is_drain = variant & 1;
+
 		start(KIND_REPLICATION);
+		if (variant & 2)
+			rig_refuse(ANY_SERVER, "CONFIG GET*", NO_PERMISSION);
 		if (is_drain)
 			rig_use_hosts();
 		assert_int_equal(rig_run(is_drain ? DRAIN : RIG_SWITCHOVER), REFUSED);
@@ -98,6 +105,9 @@ static void other_scripts_need_no_choice(void **state)
 	(void)state;
 	start(KIND_SENTINEL);
 	expect_switchover(RIG_SWITCHOVER, ALL_MEMBERS);
+	start(KIND_SENTINEL);
+	rig_refuse(ANY_SERVER, "CONFIG GET*", NO_PERMISSION);
+	expect_switchover(RIG_SWITCHOVER, ALL_MEMBERS);
 	start(KIND_CLUSTER);
 	expect_switchover(RIG_SWITCHOVER, 0);
 	start(KIND_REPLICATION);
@@ -109,11 +119,74 @@ static void other_scripts_need_no_choice(void **state)
 	start(KIND_REPLICATION);
 	rig_refuse(ANY_SERVER, "CONFIG *", NO_CONFIG);
 	expect_switchover(RIG_SWITCHOVER, 0);
+}
+
+#define PROMOTION RIG_SWITCHOVER " --may-lose-writes"
+
+static void start_outage(enum persistence persistence)
+{
 	start(KIND_REPLICATION);
+	rig.o.servers[NEW].persistence = persistence;
 	outage_fail(&rig.o, OLD, IS_STOPPED);
 	rig_pass(3000);
 	rig.targets = "127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003";
-	expect_switchover(RIG_SWITCHOVER " --may-lose-writes", 0);
+}
+
+static void an_outage_saves_the_promotion_of_a_server_that_persists(void **state)
+{
+	(void)state;
+	start_outage(PERSISTS_AOF);
+	expect_switchover(PROMOTION, BIT(NEW));
+	start_outage(PERSISTS_SNAPSHOTS);
+	expect_switchover(PROMOTION, BIT(NEW));
+	start_outage(PERSISTS_NOTHING);
+	expect_switchover(PROMOTION, 0);
+}
+
+static void without_config_get_a_snapshot_shows_persistence(void **state)
+{
+	(void)state;
+	for (int saves = 0; saves <= 1; saves++) {
+		start_outage(PERSISTS_SNAPSHOTS);
+		rig.o.servers[NEW].saves = saves;
+		rig_refuse(ANY_SERVER, "CONFIG GET*", NO_PERMISSION);
+		expect_switchover(PROMOTION, saves ? BIT(NEW) : 0);
+	}
+}
+
+static void an_outage_leaves_foreign_files_alone(void **state)
+{
+	(void)state;
+	start_outage(PERSISTS_AOF);
+	expect_switchover(PROMOTION " --rewrite-config never", 0);
+	start_outage(PERSISTS_AOF);
+	expect_switchover(PROMOTION " --failover-manager keepalived", 0);
+	start_outage(PERSISTS_AOF);
+	rig.servers[NEW].info = "config_file:\r\n";
+	expect_switchover(PROMOTION, 0);
+	start_outage(PERSISTS_AOF);
+	rig_refuse(ANY_SERVER, "CONFIG *", NO_CONFIG);
+	expect_switchover(PROMOTION, 0);
+}
+
+static void a_refused_rewrite_is_reported(void **state)
+{
+	(void)state;
+	start_outage(PERSISTS_AOF);
+	rig_refuse(ANY_SERVER, "CONFIG *", NO_PERMISSION);
+	assert_int_equal(rig_run(PROMOTION), 0);
+	assert_has(buf_str(&rig.transcript), "CONFIG REWRITE: NOPERM");
+	rig_end(NULL);
+}
+
+static void a_replica_that_refuses_does_not_prevent_the_rewrite(void **state)
+{
+	(void)state;
+	start_outage(PERSISTS_AOF);
+	rig_refuse(OTHER, "REPLICAOF 127*", NO_PERMISSION);
+	rig_run(PROMOTION);
+	assert_int_equal(rewritten, BIT(NEW));
+	rig_end(NULL);
 }
 
 static void a_guard_keeps_the_choice(void **state)
@@ -155,15 +228,18 @@ static void a_switchover_needs_a_choice(void **state)
 
 static void an_outage_offers_the_rewrite_and_a_demotion_needs_a_choice(void **state)
 {
+	static const int saved[] = {BIT(NEW), 0, BIT(NEW) | BIT(OTHER)};
+
 	(void)state;
-	for (int presses = 0; presses <= 1; presses++) {
+	for (int presses = 0; presses <= 2; presses++) {
 		start(KIND_REPLICATION);
+		rig.o.servers[NEW].persistence = PERSISTS_AOF;
 		watch();
 		outage_fail(&rig.o, OLD, IS_STOPPED);
 		rig_pass(5000);
 		confirm(open_on(&action_failover, NEW), presses);
-		assert_int_equal(rewritten, presses ? BIT(NEW) | BIT(OTHER) : 0);
-		assert_int_equal(reminded(), presses ? 0 : BIT(NEW) | BIT(OTHER));
+		assert_int_equal(rewritten, saved[presses]);
+		assert_int_equal(reminded(), (BIT(NEW) | BIT(OTHER)) & ~rewritten);
 		rewritten = 0;
 		outage_start(&rig.o, OLD, AS_MASTER);
 		rig_pass(8000);
@@ -256,6 +332,7 @@ static void a_script_reminds_every_dashboard(void **state)
 {
 	(void)state;
 	start(KIND_REPLICATION);
+	rig.o.servers[NEW].persistence = PERSISTS_NOTHING;
 	rig.keeps_history = true;
 	rig.targets = "127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003";
 	watch();
@@ -263,7 +340,7 @@ static void a_script_reminds_every_dashboard(void **state)
 
 	outage_fail(&rig.o, OLD, IS_STOPPED);
 	rig_pass(3000);
-	assert_int_equal(rig_run(RIG_SWITCHOVER " --may-lose-writes"), 0);
+	assert_int_equal(rig_run(PROMOTION), 0);
 	rig_pass(6000);
 	assert_int_equal(reminded(), BIT(NEW) | BIT(OTHER));
 	rig.targets = "127.0.0.1:7002 127.0.0.1:7003";
@@ -313,18 +390,40 @@ static void the_dialog_of_a_rewrite_warns(void **state)
 	rig_end(NULL);
 }
 
-static void a_denied_config_leaves_no_choice(void **state)
+static bool warns_of_empty_master(const struct action *a)
+{
+	for (size_t i = 0; i < a->sheet.line_count; i++)
+		if (strcmp(a->sheet.lines[i].text, REWRITE_WITHOUT_DATA) == 0)
+			return true;
+	return false;
+}
+
+static void the_dialogs_warn_before_a_cache_is_saved_as_master(void **state)
 {
 	(void)state;
-	start(KIND_REPLICATION);
-	rig_refuse(ANY_SERVER, "CONFIG GET*", "NOPERM this user has no permissions");
+	start_outage(PERSISTS_NOTHING);
 	watch();
 	struct action *a = open_on(&action_failover, NEW);
 
-	assert_null(a->sheet.files_key);
+	assert_true(warns_of_empty_master(a));
 	confirm(a, 0);
 	assert_int_equal(rewritten, 0);
-	assert_int_equal(reminded(), ALL_MEMBERS);
+	assert_true(warns_of_empty_master(open_on(&action_rewrite, NEW)));
+	rig_end(NULL);
+}
+
+static void a_denied_config_get_leaves_the_choice(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION);
+	rig_refuse(ANY_SERVER, "CONFIG GET*", NO_PERMISSION);
+	watch();
+	struct action *a = open_on(&action_failover, NEW);
+
+	assert_true(a->sheet.needs_files_choice);
+	confirm(a, 1);
+	assert_int_equal(rewritten, ALL_MEMBERS);
+	assert_int_equal(reminded(), 0);
 	rig_end(NULL);
 }
 
@@ -388,6 +487,11 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    RIG_TEST(a_standalone_script_is_told_both_ways),
 	    RIG_TEST(other_scripts_need_no_choice),
+	    RIG_TEST(an_outage_saves_the_promotion_of_a_server_that_persists),
+	    RIG_TEST(without_config_get_a_snapshot_shows_persistence),
+	    RIG_TEST(an_outage_leaves_foreign_files_alone),
+	    RIG_TEST(a_refused_rewrite_is_reported),
+	    RIG_TEST(a_replica_that_refuses_does_not_prevent_the_rewrite),
 	    RIG_TEST(a_guard_keeps_the_choice),
 	    RIG_TEST(a_switchover_needs_a_choice),
 	    RIG_TEST(an_outage_offers_the_rewrite_and_a_demotion_needs_a_choice),
@@ -398,7 +502,8 @@ int main(void)
 	    RIG_TEST(a_script_reminds_every_dashboard),
 	    RIG_TEST(a_file_of_format_1_is_read),
 	    RIG_TEST(the_dialog_of_a_rewrite_warns),
-	    RIG_TEST(a_denied_config_leaves_no_choice),
+	    RIG_TEST(the_dialogs_warn_before_a_cache_is_saved_as_master),
+	    RIG_TEST(a_denied_config_get_leaves_the_choice),
 	    RIG_TEST(a_demotion_saves_only_the_demoted_server),
 	    RIG_TEST(repoint_saves_only_what_it_has_changed),
 	    RIG_TEST(a_setting_is_saved_only_on_request),
