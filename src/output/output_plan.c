@@ -61,10 +61,11 @@ static json_t *kept_files_json(const struct model *m, const struct plan_step *st
 		if (!n || s->kept_files == 0)
 			continue;
 		kept_files_line(n, s->kept_files, &line);
+		kept_files_text(n, s->kept_files, text);
+		text_append(text, sizeof(text), "; if it has no space, " KEPT_FILES_NO_SPACE);
 		json_array_append_new(
 		    list, json_pack("{s:o, s:o, s:o}", "server", value_node(m, n->id), "shell",
-				    value_string(buf_str(&line)), "text",
-				    value_string(kept_files_text(n, s->kept_files, text))));
+				    value_string(buf_str(&line)), "text", value_string(text)));
 		buf_free(&line);
 	}
 	return list;
@@ -245,7 +246,8 @@ static void add_kept_files(struct text_page *p, const struct plan_step *step)
 		text_page_verbatim(p, "to do", DETAIL_INDENT, buf_str(&line), true);
 		buf_free(&line);
 	}
-	add_detail(p, "start only if that succeeds, or it has no files; ", KEPT_FILES_UNTIL);
+	add_detail(p, KEPT_FILES_CONDITION ". If it has no space, ", KEPT_FILES_NO_SPACE);
+	add_detail(p, "later: ", KEPT_FILES_UNTIL);
 }
 
 static void add_details(struct text_page *p, const struct plan_step *step,

@@ -194,6 +194,33 @@ static void add_instructions(const struct ui *ui, struct answer_dialog *a)
 		sheet_line_add(a->content, HEALTH_UNKNOWN, "step", "no longer in the plan");
 }
 
+/* Finds the part of a step that keeps the files of that server. */
+static bool find_backup(const struct ui *ui, const struct answer_dialog *a, uint32_t node_id,
+			struct plan_step *out)
+{
+	const struct deployment *d = model_deployment(ui->app->model, a->deployment_id);
+	const struct recovery_plan *plan =
+	    d ? recovery_plan_of(ui->app->model, d, app_now_ms(ui->app)) : NULL;
+
+	for (size_t i = 0; plan && i < plan->step_count; i++)
+		for (size_t k = 0; k < plan->steps[i].server_count; k++) {
+			*out = plan_step_at(&plan->steps[i], k);
+			if (out->about.node_id == node_id && plan_step_keeps_files(out))
+				return true;
+		}
+	return false;
+}
+
+/* These lines are long, so they come last, where they push no instruction off a small screen. */
+static void add_backup_lines(const struct ui *ui, struct answer_dialog *a)
+{
+	struct plan_step step;
+
+	for (size_t i = 0; a->kind == PLAN_START && i < a->count && i < NAMES_SHOWN; i++)
+		if (find_backup(ui, a, a->ids[i], &step))
+			ui_describe_backup_line(ui, &step, a->count > 1, a->content);
+}
+
 static void add_relation(const struct model *m, struct answer_dialog *a)
 {
 	const struct node *ours = model_node(m, a->ids[0]), *theirs = model_node(m, a->other_id);
@@ -249,6 +276,8 @@ static void describe(const struct ui *ui, struct answer_dialog *a)
 	if (can_give_up(a))
 		sheet_line_add(s, HEALTH_UNKNOWN, "Tab", "%s",
 			       a->page == PAGE_STEP ? "continue without it" : "back to the step");
+	if (a->page == PAGE_STEP)
+		add_backup_lines(ui, a);
 	s->own_words = !s->confirm[0];
 	s->state = s->confirm[0] ? SHEET_CONFIRM : SHEET_DONE;
 }
@@ -554,18 +583,10 @@ static bool turn_page(struct ui *ui, uint32_t key)
 /* The lines are for different hosts, so each key press copies that of the next server. */
 static void copy_next_line(struct ui *ui, struct answer_dialog *a)
 {
-	const struct model *m = ui->app->model;
-	const struct recovery_plan *plan =
-	    recovery_plan_of(m, model_deployment(m, a->deployment_id), app_now_ms(ui->app));
-	uint32_t id = a->ids[a->copied++ % a->count];
+	struct plan_step step;
 
-	for (size_t i = 0; i < plan->step_count; i++)
-		for (size_t k = 0; k < plan->steps[i].server_count; k++) {
-			const struct plan_step one = plan_step_at(&plan->steps[i], k);
-
-			if (one.about.node_id == id && plan_step_keeps_files(&one))
-				ui_copy_kept_files(ui, &one);
-		}
+	if (find_backup(ui, a, a->ids[a->copied++ % a->count], &step))
+		ui_copy_kept_files(ui, &step);
 }
 
 static bool handle_key(struct ui *ui, uint32_t key)

@@ -363,12 +363,25 @@ void ui_copy_kept_files(struct ui *ui, const struct plan_step *step)
 
 static void describe_kept_files(const struct plan_step *step, const struct node *n, struct sheet *s)
 {
-	struct buf line = BUF_INIT;
 	char text[SENTENCE_BYTES];
 
-	kept_files_line(n, step->servers->kept_files, &line);
-	ADD_LINE("keep files", "run this %s. If it fails, start no server that has files",
+	ADD_LINE("back up",
+		 "its data files first: run the line below (y copies it) %s. " KEPT_FILES_CONDITION,
 		 kept_files_text(n, step->servers->kept_files, text));
+	sheet_line_add_once(s, HEALTH_UNKNOWN, "if no space", KEPT_FILES_NO_SPACE);
+}
+
+void ui_describe_backup_line(const struct ui *ui, const struct plan_step *step, bool names_host,
+			     struct sheet *s)
+{
+	const struct node *n = model_node(ui->app->model, step->about.node_id);
+	struct buf line = BUF_INIT;
+
+	if (!n || !step->is_ready)
+		return;
+	if (names_host)
+		ADD_LINE("line for", "%s, port %u", node_host(n), n->addr.port);
+	kept_files_line(n, step->servers->kept_files, &line);
 	ADD_LINE("y copies", "%s", buf_str(&line));
 	buf_free(&line);
 }

@@ -35,5 +35,8 @@ void ui_copy_step(struct ui *ui, const struct plan_step *step, struct buf *out);
 void ui_copy_kept_files(struct ui *ui, const struct plan_step *step);
 /* Adds to a dialog how to carry out the step on the host of its first server. */
 void ui_describe_host_step(const struct ui *ui, const struct plan_step *step, struct sheet *s);
+/* Adds the shell line of a step that keeps files. */
+void ui_describe_backup_line(const struct ui *ui, const struct plan_step *step, bool names_host,
+			     struct sheet *s);
 
 #endif

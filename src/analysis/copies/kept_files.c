@@ -22,75 +22,169 @@ unsigned kept_files_of(const struct model *m, const struct node *n)
 	return (lacks_rdb ? 0 : KEEPS_RDB) | (lacks_aof ? 0 : KEEPS_AOF);
 }
 
+/* --- names ------------------------------------------------------------------------------------ */
+
 /* A value that fills its buffer may have been cut. */
-static const char *path_setting(const struct node *n, const char *name,
-				char out[static SETTING_VALUE_BYTES])
+static bool may_be_cut(const char *value)
 {
-	bool is_whole = settings_value(n, name, out) && strlen(out) < SETTING_VALUE_BYTES - 8;
-
-	return is_whole && out[0] ? out : NULL;
+	return strlen(value) >= SETTING_VALUE_BYTES - 12;
 }
 
-/* The prefix keeps a name that starts with a dash from being an option. */
-static void add_file(struct buf *out, const char *command, const char *name)
+/* Returns NULL unless the model has the exact path. A backslash may be an escape of text_clean. */
+static const char *directory_of(const struct node *n, char out[static SETTING_VALUE_BYTES])
 {
-	buf_addstr(out, command);
-	shell_add_word(out, name[0] == '-' ? " ./" : " ", name);
+	bool is_known = settings_value(n, "dir", out) && out[0];
+
+	return is_known && !may_be_cut(out) && !strchr(out, '\\') ? out : NULL;
 }
 
-static void add_if_present(struct buf *out, const char *command, const char *name)
+/* Returns the length of what stands for another character. No file name has a backslash of its own. */
+static size_t substitute_length(const char *at)
 {
-	add_file(out, " && { [ ! -e", name);
-	buf_addstr(out, " ] || ");
-	add_file(out, command, name);
-	buf_addstr(out, " $k; }");
+	if (*at != '\\')
+		return 1;
+	return strnlen(at, at[1] == 'x' ? 4 : at[1] == 'u' ? 6 : 10);
+}
+
+/*
+ * Appends a shell pattern for the file that a setting names. The model has substitutes for
+ * semicolons, line breaks, control characters and bytes that are not UTF-8; those become wildcards.
+ */
+static void add_pattern(struct buf *out, const char *name)
+{
+	char exact[SETTING_VALUE_BYTES];
+
+	buf_addstr(out, name[0] == '-' ? "./" : "");
+	for (const char *at = name; *at;) {
+		size_t length = strcspn(at, "\\, ");
+
+		if (length > 0) {
+			text_format(exact, sizeof(exact), "%.*s", (int)length, at);
+			shell_add_word(out, "", exact);
+		} else {
+			length = substitute_length(at);
+			buf_addch(out, strncmp(at, "\\x", 2) == 0 ? '?' : '*');
+		}
+		at += length;
+	}
+	buf_addstr(out, may_be_cut(name) ? "*" : "");
+}
+
+/* Returns false if the setting is unknown, and the pattern is the guess. */
+static bool add_file(struct buf *out, const struct node *n, const char *setting, const char *guess)
+{
+	char name[SETTING_VALUE_BYTES];
+	bool is_known = settings_value(n, setting, name) && name[0];
+
+	if (is_known)
+		add_pattern(out, name);
+	else
+		buf_addstr(out, guess);
+	return is_known;
+}
+
+/* --- the line --------------------------------------------------------------------------------- */
+
+struct paths {
+	const char *dir;     /* NULL: unknown */
+	struct buf rdb, aof; /* patterns; empty if that file is not kept */
+	bool is_guessed;
+	bool must_have_aof;
+};
+
+/* $k is the new directory. Until the script's last command, any end removes it. */
+static void add_directory(struct buf *script, const struct node *n, const struct paths *p)
+{
+	if (p->dir) {
+		shell_add_word(script, "cd ", p->dir);
+		buf_addstr(script, "; ");
+	}
+	buf_addf(script,
+		 "k=${1:-.}/kept-%u-$(date +%%Y%%m%%d-%%H%%M%%S); mkdir -m 700 \"$k\"; "
+		 "trap \"rm -rf \\\"\\$k\\\"; exit 1\" EXIT HUP INT PIPE TERM; ",
+		 n->addr.port);
+}
+
+/* A link needs no space. It would not follow a symbolic link, and fails on another disk. */
+static void add_link(struct buf *script, const struct paths *p)
+{
+	const char *rdb = buf_str(&p->rdb);
+
+	if (rdb[0])
+		buf_addf(script, "[ -L %s ] || ln %s \"$k\" 2>/dev/null || :; ", rdb, rdb);
+}
+
+/* Sets the arguments to the files that still need a copy. */
+static void add_selection(struct buf *script, const struct paths *p)
+{
+	const char *required = p->must_have_aof ? buf_str(&p->aof) : "";
+	const char *optional = p->must_have_aof ? "" : buf_str(&p->aof);
+
+	buf_addf(script, "set --%s%s; for f in %s%s%s; do ", required[0] ? " " : "", required,
+		 buf_str(&p->rdb), p->rdb.len > 0 && optional[0] ? " " : "", optional);
+	buf_addstr(script, "[ ! -e \"$f\" ] || [ -e \"$k/$f\" ] || set -- \"$@\" \"$f\"; done; ");
+}
+
+/* A full disk would stop the other servers on that host. */
+static void add_copy(struct buf *script)
+{
+	buf_addstr(script, "if [ $# != 0 ]; then n=$(du -cklLs \"$@\" | tail -1 | cut -f1); "
+			   "df -Pk \"$k\" | awk \"END{exit \\$4-$n<\\$2/10}\" || "
+			   "{ echo No space: needs $((n/1024+1)) MB plus 10% of the disk; exit; }; "
+			   "cp -RLp \"$@\" \"$k\"; fi; ");
+}
+
+/* With guessed paths, the line fails unless it finds a file. An outage omits the AOF's copy. */
+static void add_result(struct buf *script, const struct paths *p)
+{
+	if (!p->is_guessed)
+		buf_addstr(script, "du -sh \"$k\"");
+	else if (p->aof.len > 0)
+		buf_addstr(script, "du -sh \"$k\"/*");
+	else
+		buf_addstr(script, "du -sh \"$k\"/* 2>/dev/null || ls -d appendonly*");
+	buf_addstr(script, "; trap - EXIT");
 }
 
 /* From Redis 7.0 on, the AOF is a directory with a manifest. */
-static void add_aof(const struct node *n, struct buf *out)
+static void find_paths(const struct node *n, unsigned files, struct paths *p)
 {
-	char value[SETTING_VALUE_BYTES];
-	const char *name =
-	    path_setting(n, node_version_from(n, 7, 0) ? "appenddirname" : "appendfilename", value);
+	const char *aof = node_version_from(n, 7, 0) ? "appenddirname" : "appendfilename";
 
-	if (name && n->info.aof_enabled == 1) {
-		add_file(out, " && cp -a", name);
-		buf_addstr(out, " $k");
-		return;
-	}
-	add_if_present(out, "cp -a", "appendonlydir");
-	add_if_present(out, "cp -a", "appendonly.aof");
+	p->is_guessed = !p->dir;
+	if (files & KEEPS_RDB)
+		p->is_guessed |= !add_file(&p->rdb, n, "dbfilename", "dump.rdb");
+	if (files & KEEPS_AOF)
+		p->must_have_aof = add_file(&p->aof, n, aof, "appendonlydir appendonly.aof") &&
+				   n->info.aof_enabled == 1;
 }
 
+/* A shell of its own makes the line independent of the operator's, and lets sudo precede it. */
 void kept_files_line(const struct node *n, unsigned files, struct buf *out)
 {
-	char dir_value[SETTING_VALUE_BYTES], rdb_value[SETTING_VALUE_BYTES];
-	const char *dir = path_setting(n, "dir", dir_value);
-	const char *rdb = path_setting(n, "dbfilename", rdb_value);
+	char dir[SETTING_VALUE_BYTES];
+	struct paths p = {.dir = directory_of(n, dir), .rdb = BUF_INIT, .aof = BUF_INIT};
+	struct buf script = BUF_INIT;
 
-	buf_addch(out, '(');
-	if (dir) {
-		shell_add_word(out, "cd ", dir);
-		buf_addstr(out, " && ");
-	}
-	buf_addf(out, "k=kept-%u-$(date +%%Y%%m%%d-%%H%%M%%S) && mkdir $k", n->addr.port);
-	if (files & KEEPS_RDB)
-		add_if_present(out, "ln", rdb ? rdb : "dump.rdb");
-	if (files & KEEPS_AOF)
-		add_aof(n, out);
-	/* With guessed paths, the line fails unless it finds a file. An outage omits the AOF's copy. */
-	if (dir && rdb)
-		buf_addstr(out, " && du -sh $k)");
-	else if (files & KEEPS_AOF)
-		buf_addstr(out, " && du -sh $k/*)");
-	else
-		buf_addstr(out, " && { du -sh $k/* 2>/dev/null || ls -d appendonly*; })");
+	find_paths(n, files, &p);
+	add_directory(&script, n, &p);
+	add_link(&script, &p);
+	add_selection(&script, &p);
+	add_copy(&script);
+	add_result(&script, &p);
+	shell_add_word(out, "sh -ec ", buf_str(&script));
+	buf_addstr(out, " backup");
+	buf_free(&script);
+	buf_free(&p.rdb);
+	buf_free(&p.aof);
 }
+
+/* --- text ------------------------------------------------------------------------------------- */
 
 static void write_place(const struct node *n, char *out)
 {
 	char value[SETTING_VALUE_BYTES];
-	const char *dir = path_setting(n, "dir", value);
+	const char *dir = directory_of(n, value);
 	bool is_in_container =
 	    n->info_at_ms != 0 && n->info.process_id > 0 && n->info.process_id < CONTAINER_PIDS;
 
