@@ -95,6 +95,7 @@ libio_a_SOURCES += \
 	src/io/recording/recording.c src/io/recording/recording.h \
 	src/io/recording/recording_delta.c src/io/recording/recording_delta.h \
 	src/io/recording/recording_entry.c src/io/recording/recording_entry.h \
+	src/io/recording/earlier_recordings.c src/io/recording/earlier_recordings.h \
 	src/io/recording/recording_writer.c src/io/recording/recording_writer.h \
 	src/io/recording/reply_search.c src/io/recording/reply_search.h \
 	src/io/recording/reply_cache.c src/io/recording/reply_cache.h

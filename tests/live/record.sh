@@ -239,6 +239,12 @@ equal "a file that is no recording is refused" "74 precious" "$? $(cat "$WORK/pr
 replay "$WORK/precious" --once >/dev/null 2>"$WORK/err"
 equal "and is not replayed" "64 is not a redoubt recording" "$? $(grep -o 'is not a redoubt recording' "$WORK/err")"
 
+redoubt --once --record "$WORK/service.rec" "127.0.0.1:${PORTS[0]}" >/dev/null 2>&1
+cp "$WORK/service.rec" "$WORK/before"
+redoubt --serve="127.0.0.1:${PORTS[0]}" --record "$WORK/service.rec" "127.0.0.1:${PORTS[0]}" >/dev/null 2>&1
+equal "a start that fails adds no file" "69 $WORK/service.rec" "$? $(echo "$WORK"/service.rec*)"
+check "and leaves the recording as it was" cmp "$WORK/service.rec" "$WORK/before"
+
 # usage ARGS: 64 and one line that names the option.
 usage() {
 	local option=$1

@@ -345,7 +345,10 @@ void app_recordings_tick(struct app *app)
 
 void app_recordings_close(struct app *app)
 {
-	if (app->recorder)
+	/* A start that fails before the event loop runs has heard from no server. */
+	if (app->recorder && ev_iteration(app->loop) == 0)
+		recorder_discard(app->recorder);
+	else if (app->recorder)
 		recorder_flush(app->recorder, app->model);
 	report_record_error(app);
 	recorder_close(app->recorder, CLOSE_MS);

@@ -482,6 +482,11 @@ void recorder_end(struct recorder *r)
 	recording_writer_add(r->writer, &h, &nothing);
 }
 
+void recorder_discard(struct recorder *r)
+{
+	recording_writer_discard(r->writer);
+}
+
 void recorder_close(struct recorder *r, int timeout_ms)
 {
 	if (!r)

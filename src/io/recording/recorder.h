@@ -53,6 +53,8 @@ void recorder_flush(struct recorder *r, const struct model *m);
 void recorder_last_state(struct recorder *r, const struct model *m);
 /* Nothing more is added: the end is on its way, and recorder_is_behind until it is written. */
 void recorder_end(struct recorder *r);
+/* Closing then deletes the recording, and puts back the file that it has replaced. */
+void recorder_discard(struct recorder *r);
 /* Writes what is left, waiting up to timeout_ms. NULL is legal. */
 void recorder_close(struct recorder *r, int timeout_ms);
 

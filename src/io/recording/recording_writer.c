@@ -9,16 +9,17 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/file_replace.h"
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/writer.h"
+#include "io/recording/earlier_recordings.h"
 #include "io/recording/keyframe.h"
 
 #define OPEN_FLAGS  (O_RDWR | O_CLOEXEC | O_NOCTTY | O_NOFOLLOW)
+#define TRIMS_PER_LIMIT 32
 
 struct queued {
 	struct writer_job job; /* the raw bytes */
@@ -40,6 +41,8 @@ struct recording_writer {
 	/* the thread's own */
 	int fd;
 	char *path;
+	bool has_replaced;         /* a file was at the path before */
+	struct buf earlier;        /* its new name, unless it was empty */
 	int64_t max_bytes;
 	struct recording_about about;
 	struct recording_packer *packer;
@@ -51,8 +54,9 @@ struct recording_writer {
 	int64_t *events;           /* offsets of the EVENTS chunks */
 	size_t event_count, event_cap;
 	atomic_llong size;         /* of the file: whole chunks */
-	atomic_bool wants_state, can_be_played;
+	atomic_bool wants_state, can_be_played, is_discarded;
 	int64_t asked_at;          /* size when a key frame was asked for; 0: not */
+	int64_t trim_in_bytes;     /* until the earlier recordings are checked against the limit again */
 };
 
 /* --- making the file ------------------------------------------------------------------------- */
@@ -380,6 +384,16 @@ static bool keep_newest(struct recording_writer *w, size_t more)
 	return k == 0 || rewrite(w, k);
 }
 
+static void trim_earlier(struct recording_writer *w, size_t written)
+{
+	w->trim_in_bytes -= (int64_t)written;
+	if (w->max_bytes == 0 || w->trim_in_bytes > 0)
+		return;
+	w->trim_in_bytes = earlier_recordings_trim(w->path, atomic_load(&w->size), w->max_bytes)
+			       ? w->max_bytes / TRIMS_PER_LIMIT
+			       : INT64_MAX;
+}
+
 static void ask_for_state(struct recording_writer *w)
 {
 	int64_t since, size = atomic_load(&w->size);
@@ -461,6 +475,8 @@ static bool write_chunk(struct recording_writer *w, struct queued *q)
 	/* Not all file systems can. */
 	if (fdatasync(w->fd) != 0 && errno != EINVAL && errno != ENOSYS)
 		return fail(w, strerror(errno));
+	if (q->head.type == CHUNK_ENTRIES) /* a start that fails writes none */
+		trim_earlier(w, w->chunk.len);
 	ask_for_state(w);
 	return true;
 }
@@ -479,15 +495,26 @@ static void write_queued(void *file, struct writer_job *job)
 {
 	struct recording_writer *w = file;
 
-	if (!has_ended(w))
+	if (!has_ended(w) && !atomic_load(&w->is_discarded))
 		write_chunk(w, (struct queued *)job);
 	buf_free(&w->chunk);
+}
+
+/* Leaves the path as it was before the recording. If that fails, both files stay. */
+static bool restore_path(struct recording_writer *w)
+{
+	if (w->earlier.len > 0)
+		return rename(buf_str(&w->earlier), w->path) == 0;
+	return (w->has_replaced ? ftruncate(w->fd, 0) : unlink(w->path)) == 0;
 }
 
 static void recording_writer_free(void *file)
 {
 	struct recording_writer *w = file;
 
+	if (atomic_load(&w->is_discarded) && path_is_ours(w))
+		restore_path(w);
+	buf_free(&w->earlier);
 	pthread_mutex_destroy(&w->lock);
 	packer_free(w->packer);
 	buf_free(&w->last_state);
@@ -542,37 +569,13 @@ static int create_file(struct recording_writer *w)
 	return write_begin(w, w->fd);
 }
 
-/* Gives the recording at `path` a second name, dated by its last change. Returns errno. */
-static int keep_earlier_recording(const char *path)
-{
-	struct buf name = BUF_INIT;
-	struct stat st;
-	struct tm utc;
-	char date[32];
-	int error = EEXIST;
-
-	if (stat(path, &st) != 0 || st.st_size == 0)
-		return 0;
-	for (time_t at = st.st_mtime; error == EEXIST && gmtime_r(&at, &utc); at++) {
-		strftime(date, sizeof(date), "%Y%m%dT%H%M%SZ", &utc);
-		buf_reset(&name);
-		buf_addf(&name, "%s.%s", path, date);
-		error = link(path, buf_str(&name)) == 0 ? 0 : errno;
-	}
-	/* Some file systems have no hard links. */
-	if (error != 0 && error != EEXIST && access(buf_str(&name), F_OK) != 0)
-		error = rename(path, buf_str(&name)) == 0 ? 0 : errno;
-	buf_free(&name);
-	return error;
-}
-
 /* Another redoubt may have replaced the file while we waited for the lock. */
 static int write_replacement(int fd, void *arg)
 {
 	struct recording_writer *w = arg;
 	int error = recording_is_written(w->path) ? EBUSY : write_begin(w, fd);
 
-	return error != 0 ? error : keep_earlier_recording(w->path);
+	return error != 0 ? error : earlier_recording_keep(w->path, &w->earlier);
 }
 
 struct recording_writer *recording_writer_open(const char *path, int64_t max_bytes,
@@ -585,6 +588,7 @@ struct recording_writer *recording_writer_open(const char *path, int64_t max_byt
 	if (!may_replace(path, &replaces, err) || (replaces && !may_use_part(path, err)))
 		return NULL;
 	w = recording_writer_new(path, max_bytes, about);
+	w->has_replaced = replaces;
 	error = replaces ? file_replace(path, write_replacement, w, &w->fd) : create_file(w);
 	/* A disk that is full already ends the recording, not the program. */
 	ok = w->fd >= 0 ||
@@ -647,6 +651,11 @@ uint64_t recording_writer_bytes(struct recording_writer *w)
 bool recording_writer_is_behind(struct recording_writer *w)
 {
 	return writer_is_behind(w->writer);
+}
+
+void recording_writer_discard(struct recording_writer *w)
+{
+	atomic_store(&w->is_discarded, true);
 }
 
 void recording_writer_close(struct recording_writer *w, int timeout_ms)

@@ -13,8 +13,8 @@
 
 struct recording_writer;
 
-/* Makes the file, mode 0600. A recording there that nobody writes is kept as PATH.TIME, an empty file is
- * replaced, and anything else is refused. max_bytes 0: no limit. NULL with the reason in err. */
+/* Makes the file, mode 0600. A recording there that nobody writes is kept (earlier_recordings.h), an empty
+ * file is replaced, and anything else is refused. max_bytes 0: no limit. NULL with the reason in err. */
 struct recording_writer *recording_writer_open(const char *path, int64_t max_bytes,
 					       const struct recording_about *about, struct buf *err);
 /* Takes the bytes in raw, which is empty afterwards. Of h type, new_stream and times are read. Never
@@ -28,6 +28,8 @@ bool recording_writer_trouble(struct recording_writer *w, char *out, size_t size
 bool recording_writer_can_be_played(const struct recording_writer *w);
 uint64_t recording_writer_bytes(struct recording_writer *w);
 bool recording_writer_is_behind(struct recording_writer *w);
+/* Closing then deletes the recording, and puts back the file that it has replaced. */
+void recording_writer_discard(struct recording_writer *w);
 /* Waits up to timeout_ms for what is left. NULL is legal. */
 void recording_writer_close(struct recording_writer *w, int timeout_ms);
 

@@ -1,6 +1,7 @@
 /* The file that is recorded to: what is there already, full disks, the limit. */
 #include "config.h"
 
+#include <glob.h>
 #include <signal.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -222,6 +223,121 @@ static void keeps_the_newest(void **state)
 	run_end(&run);
 }
 
+/* --- earlier recordings ------------------------------------------------------------------------ */
+
+static size_t count_files(const char *pattern)
+{
+	glob_t found;
+	size_t count;
+
+	if (glob(path_of(pattern), 0, NULL, &found) != 0)
+		return 0;
+	count = found.gl_pathc;
+	globfree(&found);
+	return count;
+}
+
+static void record_briefly(const char *name, int64_t max)
+{
+	struct run run;
+
+	run_begin(&run, path_of(name), max);
+	begin_world(&run);
+	second(&run);
+	run_close(&run);
+	run_end(&run);
+}
+
+/* Only the head of such a file is read. */
+static void put_recording(const char *name, off_t size)
+{
+	struct buf head = BUF_INIT;
+
+	recording_put_head(&head);
+	put_file(path_of(name), head.data, head.len);
+	assert_int_equal(truncate(path_of(name), size), 0);
+	buf_free(&head);
+}
+
+static void fail_to_start(const char *name)
+{
+	struct run run;
+
+	run_begin(&run, path_of(name), 256 * 1024);
+	begin_world(&run);
+	recorder_discard(run.r);
+	run_close(&run);
+	run_end(&run);
+}
+
+static void a_failed_start_changes_no_file(void **state)
+{
+	struct stat st;
+
+	(void)state;
+	fail_to_start("failed");
+	assert_int_equal(count_files("failed*"), 0);
+	put_file(path_of("failed"), "", 0);
+	fail_to_start("failed");
+	assert_int_equal(count_files("failed*"), 1);
+	put_recording("failed", 1 << 20);
+	put_recording("failed.20200101T000000Z", 1 << 20);
+	fail_to_start("failed");
+	assert_int_equal(count_files("failed*"), 2);
+	assert_int_equal(stat(path_of("failed"), &st), 0);
+	assert_int_equal(st.st_size, 1 << 20);
+}
+
+static void the_limit_covers_earlier_recordings(void **state)
+{
+	const int64_t max = 256 * 1024;
+
+	(void)state;
+	put_recording("a[1].20200101T000001Z", 100);
+	put_recording("a[1].20200101T000002Z", max / 2);
+	put_recording("a[1].20200101T000003Z", max / 2);
+	record_briefly("a[1]", 0);
+	assert_int_equal(count_files("a?1?.2020*"), 3);
+	record_briefly("a[1]", max);
+	assert_int_equal(count_files("a?1?.2020*"), 1);
+	assert_int_equal(count_files("a?1?.20200101T000003Z"), 1);
+	assert_int_equal(count_files("a?1?*"), 3);
+}
+
+static void the_last_recording_outlasts_a_restart(void **state)
+{
+	const int64_t max = 256 * 1024;
+	struct run run;
+
+	(void)state;
+	put_recording("last", max);
+	run_begin(&run, path_of("last"), max);
+	begin_world(&run);
+	for (int i = 0; count_files("last.*") > 0 && recorder_bytes(run.r) < max * 0.6; i++) {
+		second(&run);
+		if (i % 20 == 0)
+			wait_written(&run);
+	}
+	assert_int_equal(count_files("last.*"), 0);
+	assert_true(recorder_bytes(run.r) >= (uint64_t)max / 2);
+	run_end(&run);
+}
+
+static void the_limit_deletes_no_other_file(void **state)
+{
+	const int64_t max = 256 * 1024;
+
+	(void)state;
+	put_recording("other.1", max);
+	put_recording("other.20200101T000001Z.incident", max);
+	put_file(path_of("other.20200101T000002Z"), "notes on the incident", 21);
+	assert_int_equal(symlink(path_of("other.1"), path_of("other.20200101T000003Z")), 0);
+	assert_int_equal(mkfifo(path_of("other.20200101T000004Z"), 0600), 0);
+	put_recording("other.20200101T000005Z", 2 * max);
+	record_briefly("other", max);
+	assert_int_equal(count_files("other.*"), 6);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -230,6 +346,10 @@ int main(void)
 		cmocka_unit_test(full_from_the_start),
 		cmocka_unit_test(vanished_file),
 		cmocka_unit_test(keeps_the_newest),
+		cmocka_unit_test(a_failed_start_changes_no_file),
+		cmocka_unit_test(the_limit_covers_earlier_recordings),
+		cmocka_unit_test(the_last_recording_outlasts_a_restart),
+		cmocka_unit_test(the_limit_deletes_no_other_file),
 	};
 
 	return cmocka_run_group_tests(tests, recorded_make_folder, recorded_remove_folder);
