@@ -192,7 +192,7 @@ stage_resync() {
 	begin
 	start_drain
 	choose_others
-	cli "$(new "$A")" config set rdb-key-save-delay 100000 >/dev/null
+	cli "$(new "$A")" config set rdb-key-save-delay 100000 repl-backlog-size 1mb >/dev/null
 	block "$B"
 	await " m$A  writes resumed"
 	overrun_backlog "$(new "$A")"
