@@ -1,5 +1,6 @@
 #include "model/known_server.h"
 
+#include "model/sentinel/unlisted.h"
 #include "model/store.h"
 
 /* A Sentinel's timers of one entry start within this time of each other. */
@@ -88,8 +89,10 @@ static bool may_have_fed_master(const struct model *m, const struct node *n)
 
 	if (!master || master == n || !group_replica_view(g, n->id))
 		return false;
-	return group_best_view(g) && group_best_view(g)->facts.config_epoch > 0 &&
-	       may_hold_data(master);
+	const struct sentinel_view *v = group_best_view(g);
+	bool may_be_promoted = master->info_at_ms == 0 || replid_is_set(master->info.replid2);
+
+	return v && v->facts.config_epoch > 0 && may_be_promoted && may_hold_data(master);
 }
 
 static bool is_known_server(const struct model *m, const struct node *n)
@@ -142,4 +145,20 @@ const struct node *node_named_by(const struct model *m, const struct node *n)
 	if (member || !entry)
 		return member;
 	return model_node(m, entry->sentinel_id);
+}
+
+bool node_is_stray_address(const struct model *m, const struct node *n)
+{
+	if (!n || n->group_id != 0 || !node_is_mere_address(m, n))
+		return false;
+	const struct node *member = node_named_as_master_by(m, n);
+
+	return member && member->is_sentinel;
+}
+
+bool node_is_unproven_master(const struct model *m, const struct node *n)
+{
+	return node_is_mere_address(m, n) &&
+	       model_deployment(m, n->deployment_id)->kind == KIND_REPLICATION &&
+	       node_named_as_master_by(m, n);
 }

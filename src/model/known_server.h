@@ -18,6 +18,10 @@ bool node_is_mere_address(const struct model *m, const struct node *n);
 const struct node *node_named_as_master_by(const struct model *m, const struct node *n);
 /* The same, or else a Sentinel that lists n as a replica. */
 const struct node *node_named_by(const struct model *m, const struct node *n);
+/* True for a mere address that some Sentinels monitor instead of their group's master. */
+bool node_is_stray_address(const struct model *m, const struct node *n);
+/* True for a mere address that only replicaof makes a master. Clients may use another one. */
+bool node_is_unproven_master(const struct model *m, const struct node *n);
 /* Stores the evidence, which a member loses when it restarts. */
 void known_servers_remember(struct model *m);
 

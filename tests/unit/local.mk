@@ -178,6 +178,7 @@ UNIT_TESTS += \
 	tests/unit/model/test_short_names \
 	tests/unit/model/test_server_kind \
 	tests/unit/model/test_alias \
+	tests/unit/model/test_known_server \
 	tests/unit/model/test_route \
 	tests/unit/model/test_series \
 	tests/unit/io/logs/test_server_logs \

@@ -15,6 +15,7 @@
 #include "analysis/state/server_state.h"
 #include "analysis/reach/access.h"
 #include "model/change.h"
+#include "model/known_server.h"
 
 /* A manual failover pauses writes briefly, so a shorter pause is not an outage. */
 #define PAUSE_BLIP_MS             800
@@ -362,7 +363,7 @@ static bool is_down_for_clients(const struct model *m, const struct group *g, co
 		return true;
 	if (node_phase(m, n) == SERVER_SHUTTING_DOWN)
 		return true;
-	if (!node_is_unresponsive(n))
+	if (!node_is_unresponsive(n) || node_is_unproven_master(m, n))
 		return false;
 
 	enum peer_report_state peers = liveness_of(m, n).peers;

@@ -13,6 +13,7 @@
 #include "analysis/state/transition.h"
 #include "model/alias.h"
 #include "model/replication/full_resync.h"
+#include "model/known_server.h"
 
 /* A running server closes its connections at a promotion, and redoubt reconnects at once. */
 #define RECONNECTS_WITHIN_MS 1000
@@ -212,6 +213,8 @@ static struct expectation expect_first_reply(const struct model *m, const struct
 void find_link_problems(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 			struct problems *list)
 {
+	if (node_is_stray_address(m, n))
+		return; /* the disagreement of its Sentinel reports it */
 	if (node_rejects_us(n))
 		find_rejection(m, n, is_master, now_ms, list);
 	else if (!is_master && full_resync_retries_silently(m, n))

@@ -14,6 +14,7 @@
 #include "base/loopback.h"
 #include "base/units.h"
 #include "model/address.h"
+#include "model/known_server.h"
 
 /* Writes why the node counts as lost. */
 static void link_error(const struct detail *d)
@@ -90,6 +91,13 @@ static void not_responding(const struct detail *d)
 		return;
 	if (node_hangs(d->n) || access_lacks_witness(d->m, d->n))
 		WRITE(d, "not responding");
+}
+
+/* Has a value for a mere address that a member has as its master. */
+static void never_answered(const struct detail *d)
+{
+	if (node_is_mere_address(d->m, d->n) && node_named_as_master_by(d->m, d->n))
+		WRITE(d, "has never answered");
 }
 
 static void down_or_lost(const struct detail *d)
@@ -266,6 +274,7 @@ const struct placeholder link_placeholders[] = {
     {"former", former_master, NODE},
     {"progress", progress, NODE},
     {"hung", not_responding, NODE},
+    {"never answered", never_answered, NODE},
     {"down or lost", down_or_lost, NODE},
     {"silence", cause_of_silence, NODE},
     {"reported", reported_phase, NODE},

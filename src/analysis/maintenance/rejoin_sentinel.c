@@ -5,6 +5,7 @@
 
 #include "analysis/health/peer_report.h"
 #include "model/store.h"
+#include "model/known_server.h"
 
 /* Sentinels ping each other every second. */
 #define ANSWER_FRESH_MS 2000
@@ -153,7 +154,8 @@ void rejoin_check_sentinel(const struct model *m, const struct group *g, const s
 	}
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
-		if (v != own && group_view_answers(m, v))
+		if (v != own && group_view_answers(m, v) &&
+		    !node_is_stray_address(m, group_named(m, g, v)))
 			check_pair(m, g, n, own, v, r);
 	}
 	if (own->facts.flags & DOWN_FLAGS)

@@ -9,6 +9,7 @@
 #include "analysis/reach/own_link.h"
 #include "analysis/sentinel/tilt.h"
 #include "model/contact.h"
+#include "model/known_server.h"
 #include "model/server_kind.h"
 #include "model/sentinel/sides.h"
 #include "model/store.h"
@@ -109,7 +110,8 @@ static void plan_servers(struct planner *p)
 			plan_recovery(p, p->d->groups[i]);
 	}
 	FOR_EACH_NODE(n, p->m, p->d->id)
-		if (n->group_id == 0 && !node_may_be_foreign(p->m, n))
+		if (n->group_id == 0 && !node_may_be_foreign(p->m, n) &&
+		    !node_is_stray_address(p->m, n))
 			plan_ungrouped(p, n);
 }
 

@@ -316,24 +316,21 @@ FORM(STEP_START_UNKNOWN, PLAN_START, WHEN_DOWN,
      .text =
 	 "start {said}, replicas before masters, unless {its address is|their addresses are} wrong",
      .brief = "start {said}, unless {its address is|they are} wrong",
-     .reason = "redoubt has never reached {it|them}", .question = CAN_RETURN,
+     .reason = "{its role is|their roles are} unknown", .question = CAN_RETURN,
      .answers = {ANSWER_GONE})
 FORM(STEP_START_STRANGER, PLAN_START, WHEN_DOWN,
      .text = "start {said}, unless {its address is|their addresses are} wrong",
-     .brief = "start {said}",
-     .reason =
-	 "redoubt has never reached {it|them}. A master that was replaced must start as a replica",
+     .brief = "start {said}", .reason = "a master that was replaced must start as a replica",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_CHECK_TARGET, PLAN_FIX, WHEN_SILENT,
      .text = "if {said} {was|were} retired, remove {it|them} from redoubt's targets; else start "
 	     "{it|them}[ as {a replica|replicas} of {other}]",
-     .brief = "decide whether {said} {was|were} retired",
-     .reason = "redoubt has never reached {it|them}, and no server lists {it|them}",
+     .brief = "decide whether {said} {was|were} retired", .reason = "no server lists {it|them}",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_FIND, PLAN_RECONNECT, WHEN_SILENT,
      .text = "power on or reconnect {said}[{in full}, unless {its address is|their addresses are} "
 	     "wrong]",
-     .reason = "redoubt has never reached {it|them}", .question = CAN_RETURN,
+     .reason = "the {server does|servers do} not respond", .question = CAN_RETURN,
      .answers = {ANSWER_GONE})
 FORM(STEP_REATTACH, PLAN_REPLICATE, WHEN_MASTER, .action = "repoint",
      .text = "if unintended, make {said} a replica[ of {other}] again",

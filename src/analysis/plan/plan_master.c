@@ -15,6 +15,7 @@
 #include "analysis/failover/readiness_votes.h"
 #include "analysis/failover/latest_failover.h"
 #include "model/failover/manager.h"
+#include "model/known_server.h"
 
 /* --- the best copy ---------------------------------------------------------------------------- */
 
@@ -408,10 +409,44 @@ static bool plan_blocked_lookup(struct chain *c, const struct node *master)
 	return true;
 }
 
+/* True if another standalone master was given with this deployment, and runs. */
+static bool has_running_neighbour(const struct planner *p)
+{
+	FOR_EACH_MODEL_NODE(n, p->m) {
+		const struct deployment *d = model_deployment(p->m, n->deployment_id);
+
+		if (d->kind == KIND_REPLICATION && d->profile == p->d->profile &&
+		    node_says_master(n))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * The operator has given up a mere address. Beside a running master, it was probably meant to be
+ * that one's, and the promotion of an empty replica would make a second master.
+ */
+static bool plan_wrong_address(struct chain *c, const struct node *master)
+{
+	if (answer_of(master) != ANSWER_GONE || !node_is_unproven_master(c->p->m, master) ||
+	    !has_running_neighbour(c->p))
+		return false;
+	FOR_EACH_MEMBER(n, c->p->m, c->g) {
+		const struct problem *cut_off = chain_problem(c, PROBLEM_CUT_OFF, n);
+
+		if (cut_off)
+			chain_add(c, STEP_FIX, n, NULL)->about = *cut_off;
+	}
+	c->future = NULL;
+	return true;
+}
+
 static void plan_outage(struct chain *c, const struct node *master)
 {
 	const struct model *m = c->p->m;
 
+	if (plan_wrong_address(c, master))
+		return;
 	if (reconcile_lists_are_empty(m, c->g) && c->g->member_count == 1) {
 		chain_add(c, HOLD_START, master, NULL);
 		c->future = NULL;
@@ -471,18 +506,30 @@ static void plan_rescue(struct chain *c, const struct node *master, const struct
 
 /* --- a group whose master runs ---------------------------------------------------------------- */
 
+/* Returns a mere address that some of the Sentinels monitor, once it was tried; or NULL. */
+static const struct node *find_stray_address(const struct chain *c)
+{
+	FOR_EACH_ANSWERING_VIEW(v, c->p->m, c->g) {
+		const struct node *n = group_named(c->p->m, c->g, v);
+
+		if (node_is_stray_address(c->p->m, n) && node_is_unresponsive(n))
+			return n;
+	}
+	return NULL;
+}
+
 /* The Sentinels may name another master than the one that serves clients. */
 static void plan_repoint(struct chain *c, const struct node *master)
 {
 	struct repoint_plan repoint;
-	const struct node *real;
+	const struct node *real, *stray = find_stray_address(c);
 
 	repoint_plan_of(c->p->m, c->g, &repoint);
 	real = model_node(c->p->m, repoint.master_id);
 	if (!real || repoint.kind == MISMATCH_STRANDED ||
 	    repoint.obstacle == REPOINT_FAILOVER_RUNS || repoint.obstacle == REPOINT_FOREIGN)
 		return;
-	if (repoint.kind == MISMATCH_OUTDATED &&
+	if (repoint.kind == MISMATCH_OUTDATED && !stray &&
 	    (repoint.obstacle != REPOINT_POSSIBLE || !chain_problem(c, PROBLEM_SPLIT_BRAIN, NULL)))
 		return;
 	c->future = real;
@@ -491,7 +538,7 @@ static void plan_repoint(struct chain *c, const struct node *master)
 		add_backup(c, master, real);
 	back_up_running(c);
 	c->phase = PLAN_WRITES;
-	chain_then(c, STEP_REPOINT, real, NULL);
+	chain_then(c, STEP_REPOINT, real, stray);
 	planner_claim(c->p, model_node(c->p->m, repoint.monitored_id));
 }
 

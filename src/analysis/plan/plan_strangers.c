@@ -5,6 +5,7 @@
 #include "analysis/plan/plan_private.h"
 
 #include "analysis/membership/membership.h"
+#include "model/known_server.h"
 
 static bool is_stranger(const struct model *m, const struct node *n)
 {
@@ -76,6 +77,16 @@ static const struct node *find_only_master(const struct planner *p, const struct
 	return found;
 }
 
+/* True if n is all that redoubt was given, and accepts no connection: it is most likely mistyped. */
+static bool is_lone_address(const struct planner *p, const struct node *n)
+{
+	FOR_EACH_MODEL_NODE(other, p->m)
+		if (other != n &&
+		    model_deployment(p->m, other->deployment_id)->profile == p->d->profile)
+			return false;
+	return node_connect_fails(n) && node_is_mere_address(p->m, n);
+}
+
 bool plan_stranger(struct planner *p, const struct node *n)
 {
 	struct chain c = {.p = p, .g = model_group(p->m, n->group_id), .phase = PLAN_REDUNDANCY};
@@ -89,6 +100,11 @@ bool plan_stranger(struct planner *p, const struct node *n)
 	    (node_presence(n) == PRESENCE_CLOSED && n->link.last_reply_ms != 0 &&
 	     standing_of(p->m, n) == STANDING_OPAQUE))
 		return true;
+	if (is_lone_address(p, n)) {
+		if (is_stopped)
+			chain_add(&c, HOLD_UNKNOWN, n, NULL);
+		return true;
+	}
 	for (size_t cursor = 0; (other = next_neighbour(p, &cursor));) {
 		down += other != n && node_is_unresponsive(other);
 		running += node_answers(other) && !other->is_sentinel && !other->member;

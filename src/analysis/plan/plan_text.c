@@ -16,6 +16,7 @@
 #include "model/inventory/node_labels.h"
 #include "model/replication/stale_replica.h"
 #include "model/server_kind.h"
+#include "model/known_server.h"
 
 #define PUT(text, ...) text_format(text, SENTENCE_BYTES, __VA_ARGS__)
 #define ADD(text, ...) text_append(text, SENTENCE_BYTES, __VA_ARGS__)
@@ -255,6 +256,12 @@ static void describe_answer(const struct format_ctx *s, const struct plan_step *
 		    loss[0] && step->server_count == 1 ? loss : "the data");
 		return;
 	}
+	if (step->server_count == 1 &&
+	    node_is_unproven_master(s->m, model_node(s->m, first->node_id))) {
+		PUT(out, "if gone: lose any data on %s; its replicas have none",
+		    NAME(s, first->node_id));
+		return;
+	}
 	if (loss[0] && step->server_count > 1) {
 		PUT(out, "if gone: lose %s", loss);
 		return;
@@ -455,6 +462,82 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 	    NAME(s, other->id), NAME(s, other->id), NAME(s, other->id));
 }
 
+/* --- addresses that have never answered ------------------------------------------------------- */
+
+/* Any answer of the operator says that a server has that address. */
+static bool is_doubted(const struct model *m, const struct node *n)
+{
+	return node_is_mere_address(m, n) && node_is_unresponsive(n) && answer_of(n) == ANSWER_NONE;
+}
+
+static bool takes_address_for_server(const struct plan_step *step)
+{
+	if (form_row(step->form)->is_hold || step->form == STEP_REPAIR_NETWORK)
+		return false;
+	return step->kind == PLAN_START || step->kind == PLAN_RECONNECT ||
+	       step->kind == PLAN_BACKUP || step->form == STEP_CHECK_TARGET;
+}
+
+/* Returns the first mere address that the step is about; or NULL. */
+static const struct node *find_doubted(const struct model *m, const struct plan_step *step)
+{
+	const struct group *g = model_group(m, step->about.group_id);
+	const struct node *n = step->form == STEP_REPOINT ? plan_target(m, step) : NULL;
+
+	if (step->about.kind == PROBLEM_LISTS_EMPTY && g)
+		n = model_node(m, g->master_id);
+	for (size_t i = 0; takes_address_for_server(step) && i < step->server_count; i++)
+		if (!is_doubted(m, n))
+			n = model_node(m, step->servers[i].node_id);
+	return is_doubted(m, n) ? n : NULL;
+}
+
+/* Writes who names the mere address n, and that it has never answered. */
+static void describe_doubt(const struct format_ctx *s, const struct node *n, char *out)
+{
+	const struct node *member = node_named_by(s->m, n);
+
+	PUT(out, "%s has never answered, so first check that address ", NAME(s, n->id));
+	if (!member)
+		ADD(out, "in redoubt's targets");
+	else if (member->is_sentinel)
+		ADD(out, "on Sentinel %s", NAME(s, member->id));
+	else
+		ADD(out, "in the replicaof of %s", NAME(s, member->id));
+}
+
+static void prepend(char *text, const char *first)
+{
+	char rest[SENTENCE_BYTES];
+
+	PUT(rest, "%s", text);
+	PUT(text, "%s%s", first, rest);
+}
+
+static void mention_doubt(const struct format_ctx *s, const struct plan_step *step,
+			  struct plan_text *out)
+{
+	const struct node *n = find_doubted(s->m, step);
+	char doubt[SENTENCE_BYTES];
+
+	if (!n)
+		return;
+	describe_doubt(s, n, doubt);
+	if (step->form == STEP_REPOINT) {
+		PUT(out->reason, "%s. If it is a stopped master, back it up", doubt);
+		return;
+	}
+	ADD(doubt, ". If it is right: ");
+	prepend(out->reason, doubt);
+	if (step->server_count > 1 || !step->is_ready || step->form == STEP_FIND ||
+	    !node_named_by(s->m, n))
+		return;
+	prepend(out->text, "check the address, then ");
+	prepend(out->brief, "check the address, then ");
+}
+
+/* --- additions to a step ---------------------------------------------------------------------- */
+
 bool plan_step_keeps_files(const struct plan_step *step)
 {
 	for (size_t i = 0; i < step->server_count; i++)
@@ -563,6 +646,7 @@ void plan_outline(const struct format_ctx *s, const struct plan_step *step, stru
 	else
 		describe_fix(s, step, out);
 	describe_backup(s, step, out);
+	mention_doubt(s, step, out);
 	name_sentinels(s, step, out);
 	mention_kept_files(step, out);
 	mention_service(s, step, out);

@@ -14,6 +14,7 @@
 #include "model/change.h"
 #include "model/phase.h"
 #include "model/replication/full_resync.h"
+#include "model/known_server.h"
 
 /* A fault shows at all its servers within this time. */
 #define SAME_FAULT_MS 5000
@@ -123,6 +124,16 @@ static bool is_up(const struct machine *host)
 	return answers_redoubt(host) || host->refuses || host->has_running_server;
 }
 
+/* True for a master's address of which nothing shows that it has ever had a server, or a replica. */
+static bool may_be_wrong_address(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	if (g && g->view_count > 0)
+		return g->member_count == 1 && node_is_mere_address(m, n);
+	return node_is_stray_address(m, n) || node_is_unproven_master(m, n);
+}
+
 /* Returns ROOT_NONE if the evidence does not suffice. */
 static enum root_kind classify(const struct silence *w, size_t i)
 {
@@ -135,6 +146,8 @@ static enum root_kind classify(const struct silence *w, size_t i)
 
 	/* A flush, a last save or a failing resync explains its silence. */
 	if (node_is_busy(w->s->m, n) || full_resync_retries_silently(w->s->m, n))
+		return ROOT_NONE;
+	if (may_be_wrong_address(w->s->m, n))
 		return ROOT_NONE;
 	if (n->is_hidden && (n->hidden_lost_ms == 0 || w->s->is_running[i]))
 		return ROOT_NONE;

@@ -7,6 +7,8 @@
 #include "model/sentinel/agreement_cells.h"
 #include "analysis/state/server_state.h"
 #include "analysis/health/liveness.h"
+#include "model/known_server.h"
+#include "model/address.h"
 
 /* --- the verdict ------------------------------------------------------------------------------ */
 
@@ -44,6 +46,36 @@ static void describe_two_masters(const struct model *m, const struct group *g,
 		    endpoint_format(&v->facts.addr, theirs), endpoint_format(&n->addr, sentinel));
 }
 
+/* A mere address is no second master, so its Sentinel only disagrees. */
+static void describe_mere_address(const struct model *m, const struct sentinel_view *v,
+				  struct agreement *out)
+{
+	char sentinel[ENDPOINT_TEXT_BYTES], addr[ENDPOINT_TEXT_BYTES];
+
+	if (out->split_brain)
+		return;
+	out->passing = false;
+	out->sentinel_id = v->sentinel_id;
+	out->since_ms = agreement_dissent_since(m, v, AGREE_MASTER);
+	text_format(out->text, sizeof(out->text),
+		    "Sentinel %s monitors %s, which has never answered",
+		    address_of(m, v->sentinel_id, sentinel), endpoint_format(&v->facts.addr, addr));
+}
+
+static void describe_other_master(const struct model *m, const struct group *g,
+				  const struct sentinel_view *v, int64_t now_ms,
+				  struct agreement *out)
+{
+	const struct sentinel_view *majority = majority_view(m, g);
+
+	if (node_is_mere_address(m, group_named(m, g, v)) && !v->is_foreign)
+		describe_mere_address(m, v, out);
+	else if (majority && node_is_mere_address(m, group_named(m, g, majority)) && !v->is_foreign)
+		describe_mere_address(m, majority, out);
+	else
+		describe_two_masters(m, g, v, now_ms, out);
+}
+
 /*
  * Detects a split brain. A second master is ignored during a failover, because the promoted replica
  * reports its role before the Sentinels do.
@@ -56,7 +88,7 @@ static void detect_split_brain(const struct model *m, const struct group *g, boo
 	for (size_t i = 0; i < g->view_count; i++)
 		if (agreement_dissents(m, &g->views[i], AGREE_MASTER) &&
 		    !agreement_is_transient(&g->views[i], AGREE_MASTER, switching, now_ms))
-			describe_two_masters(m, g, &g->views[i], now_ms, out);
+			describe_other_master(m, g, &g->views[i], now_ms, out);
 	if (out->split_brain || switching || !stray_master_of(m, g, &stray))
 		return;
 	out->split_brain = true;

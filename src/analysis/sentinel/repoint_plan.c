@@ -10,6 +10,7 @@
 #include "model/majority.h"
 #include "analysis/failover/ranking.h"
 #include "analysis/state/server_state.h"
+#include "model/known_server.h"
 
 /* Unreachable Sentinels may have used the next epochs, and a tie would never be resolved. */
 #define EPOCH_STEP 1000
@@ -128,6 +129,16 @@ int64_t repoint_epoch(const struct group *g)
 	return epoch;
 }
 
+static bool may_be_of_other_group(const struct model *m, const struct group *g,
+				  const struct sentinel_view *v)
+{
+	const struct node *named = group_named(m, g, v);
+
+	if (node_is_stray_address(m, named))
+		return v->is_foreign;
+	return !named || named->group_id != g->id;
+}
+
 static void plan_sentinels(const struct model *m, const struct group *g, struct repoint_plan *p)
 {
 	char hello[NAME_BYTES];
@@ -140,7 +151,7 @@ static void plan_sentinels(const struct model *m, const struct group *g, struct 
 		if (!group_view_answers(m, &g->views[i]))
 			continue;
 		add_server(p, p->sentinels, &p->sentinel_count, id);
-		if (!named || named->group_id != g->id)
+		if (may_be_of_other_group(m, g, &g->views[i]))
 			refuse(p, REPOINT_FOREIGN, named ? named->id : id);
 		if (!repoint_hello(m, g, p, id, hello))
 			refuse(p, REPOINT_NO_HELLO, id);

@@ -10,6 +10,7 @@
 #include "analysis/replication/obsolete.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/sentinel/sides.h"
+#include "model/known_server.h"
 
 static void add_fact(const struct headline_ctx *t, const struct group *g, const char *fact)
 {
@@ -194,7 +195,7 @@ static bool is_unreported_failure(struct headline_ctx *t, const struct node *n)
 {
 	bool is_reconnecting = node_presence(n) == PRESENCE_CLOSED;
 
-	if (is_reconnecting || !node_is_confirmed_down(t->m, n))
+	if (is_reconnecting || !node_is_confirmed_down(t->m, n) || node_is_stray_address(t->m, n))
 		return false;
 	return !is_accounted_for(t, n) && !obsolete_is_harmless(t->m, n);
 }

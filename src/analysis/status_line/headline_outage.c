@@ -3,6 +3,7 @@
 
 #include "analysis/load/slow.h"
 #include "analysis/plan/plan.h"
+#include "model/known_server.h"
 
 void headline_describe_blocker(const struct headline_ctx *t, const struct readiness_reason *why,
 			       char out[static SENTENCE_BYTES])
@@ -145,6 +146,10 @@ bool headline_master_down(struct headline_ctx *t)
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
 	bool is_down = !n || t->writes.basis == BASIS_MASTER_DOWN;
 
+	if (node_is_unproven_master(t->m, n)) {
+		t->about.other_id = node_named_as_master_by(t->m, n)->id;
+		return headline_choose(t, LINE_UNPROVEN);
+	}
 	if (group_master_condition(t->m, t->g, t->now_ms) == MASTER_HUNG)
 		return headline_choose(t, LINE_HANGS);
 	if (is_down)

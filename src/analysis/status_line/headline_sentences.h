@@ -78,7 +78,7 @@ HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)
 #define OUTAGE(id, word, ...)                                                                      \
 	LINE(id, .state = (word), .min_health = HEALTH_CRITICAL, .is_outage = true, __VA_ARGS__)
 #define NO_MASTER(id, ...) OUTAGE(id, "NO MASTER", __VA_ARGS__)
-#define IS_DOWN            "{master} is [{silence}|{hung}|down]"
+#define IS_DOWN            "{master} [{never answered}|is [{silence}|{hung}|down]]"
 #define ARE_DOWN           "[{count} of {of}|{all}] masters are down[, on host {said}]"
 #define MASTERS(id, ...)   NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN, __VA_ARGS__)
 #define SOON               "[ {when}| shortly]"
@@ -122,6 +122,8 @@ BLOCKED(REPLICAS_SOME, ", {needed} without a promotable replica", "; no failover
 
 NO_ANSWER(ALL_LOST, .counts_masters = true,
 	  .text = "[{count} of {of}|{all}] masters do not answer" AGE "[, on host {said}]")
+NO_ANSWER(UNPROVEN, .text = "{other} replicates from {node}, which has never answered",
+	  .brief = "{node} has never answered")
 NO_ANSWER(LOST, .brief = FROM, .more = ": {reason}")
 NO_ANSWER(LOST_HERE, .brief = FROM ", but others reach it", .more = ": {reason}")
 NO_ANSWER(LOST_AT_PROXY, .brief = FROM ", but others reach it")

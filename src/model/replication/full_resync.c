@@ -12,6 +12,7 @@
 #include "model/replication/stale_replica.h"
 #include "model/phase.h"
 #include "model/server_timing.h"
+#include "model/known_server.h"
 
 /* This many consecutive failed full resyncs are reported as a loop. */
 #define RESYNC_LOOP_FAILURES 3
@@ -335,6 +336,8 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 			    has_restarted(n) ? "since its restart" : "yet");
 		if (master_responds)
 			explain_link(n, master, now_ms, out);
+		else if (answer_of(master) == ANSWER_GONE && node_is_unproven_master(m, master))
+			out->advice = "correct the master's address in its replicaof";
 		return f->master_link_down_s != FACT_UNKNOWN;
 	}
 	out->since_ms = link_down_since(n, master);

@@ -9,6 +9,7 @@
 #include "model/replication/second_master.h"
 #include "model/store.h"
 #include "model/server_timing.h"
+#include "model/known_server.h"
 
 _Static_assert(AGREE_COUNT <= AGREEMENT_FIELDS_MAX, "room in struct sentinel_view");
 
@@ -170,11 +171,13 @@ static bool one_epoch(const struct model *m, const struct group *g)
 	return true;
 }
 
-/* The named one says master, and others follow it: against that no number of Sentinels counts. */
-static bool is_real_master(const struct model *m, const struct group *g, const struct sentinel_view *v)
+/* No number of Sentinels outweighs a master with replicas, or makes a mere address outweigh a server. */
+static size_t weight_of_master(const struct model *m, const struct group *g, const struct sentinel_view *v)
 {
 	const struct node *n = model_find_node(m, g->deployment_id, &v->facts.addr);
-	return n != NULL && node_says_master(n) && n->info.replica_count > 0;
+	if (n != NULL && node_says_master(n) && n->info.replica_count > 0)
+		return 2 * g->view_count;
+	return node_is_mere_address(m, n) ? 0 : g->view_count;
 }
 
 /* What most say; at equal numbers the best informed one is right. Sentinels are few: each is compared
@@ -189,7 +192,7 @@ void agreement_most_say(const struct model *m, const struct group *g, enum agree
 	norm[0] = '\0';
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
-		size_t same = facts_count && is_real_master(m, g, v) ? g->view_count : 0;
+		size_t same = facts_count ? weight_of_master(m, g, v) : 0;
 		if (!has_vote(m, v, f) || !agreement_cell_text(m, g, v, f, text, sizeof(text)))
 			continue;
 		for (size_t k = 0; k < g->view_count; k++)

@@ -45,6 +45,13 @@ static const char *fault_of(const struct follow_result *r, uint64_t lasting)
 	return NULL;
 }
 
+/* Nothing distinguishes such a target from a mistyped one, so it must get no step. */
+static bool is_lone_address(const struct outage_case *c)
+{
+	return c->kind == KIND_REPLICATION && c->count == 1 && !c->is_watched &&
+	       c->states[0] != IS_RUNNING && c->states[0] != IS_HUNG;
+}
+
 static void follow_plan(struct outage *o, const struct outage_case *c)
 {
 	struct follow_result r;
@@ -58,7 +65,10 @@ static void follow_plan(struct outage *o, const struct outage_case *c)
 	}
 	lasting = left_alone(o, SETTLE_SECONDS);
 	r = outage_follow(o, (struct follow_options){.pace_s = 1, .steps = FOLLOW_STEPS_MOST + 1});
-	fault = fault_of(&r, lasting);
+	if (is_lone_address(c))
+		fault = r.steps > 0 ? "step for a mere address" : NULL;
+	else
+		fault = fault_of(&r, lasting);
 	totals.runs++;
 	totals.failures += fault != NULL;
 	totals.most_steps = r.steps > totals.most_steps ? r.steps : totals.most_steps;
