@@ -242,6 +242,7 @@ static void wants_of_the_other_direction(void **state)
 
 static struct {
 	bool is_over, saw_certificate;
+	struct certificate_facts facts;
 	tls_session *session;
 } probe;
 
@@ -252,6 +253,8 @@ static void on_probe_state(struct link *l, enum link_state state, enum server_er
 		return;
 	probe.is_over = true;
 	probe.saw_certificate = link_certificate(l) != NULL;
+	if (probe.saw_certificate)
+		probe.facts = *link_certificate(l);
 	tls_session_free(probe.session);
 	probe.session = link_tls_session(l);
 	link_free(l);
@@ -278,6 +281,7 @@ static void only_first_probe_has_full_handshake(void **state)
 		assert_int_equal(probe.saw_certificate, i == 0);
 	}
 	tls_session_free(probe.session);
+	probe.session = NULL;
 	owner_done(&o);
 	live_stop(&s);
 }
@@ -286,6 +290,7 @@ static void only_first_probe_has_full_handshake(void **state)
 static void assert_names(const char *certificate, bool lacks_host, bool has_no_address)
 {
 	const struct tls_options insecure = { .insecure = true };
+	const struct link_callbacks callbacks = { .state = on_probe_state };
 	struct live_server s = { 0 };
 	struct certificate_reply reply;
 	struct certificate_facts facts;
@@ -295,7 +300,12 @@ static void assert_names(const char *certificate, bool lacks_host, bool has_no_a
 	owner_init_tls(&o, &insecure);
 	dial(&o, s.tls_port);
 	RUN_UNTIL(&o, is_in(&o, LINK_UP));
-	assert_true(certificate_parse(&facts, certificate_reply(link_certificate(o.link), &reply)));
+	probe.is_over = false;
+	link_new_handshake(o.link, &callbacks);
+	RUN_UNTIL(&o, probe.is_over);
+	assert_true(certificate_parse(&facts, certificate_reply(&probe.facts, &reply)));
+	tls_session_free(probe.session);
+	probe.session = NULL;
 	assert_int_equal(facts.lacks_host, lacks_host);
 	assert_int_equal(facts.has_no_address, has_no_address);
 	owner_done(&o);
