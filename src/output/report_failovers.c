@@ -221,7 +221,8 @@ static void two_masters(struct report *r, const struct failover_record *f)
 		return;
 	buf_addf(r->out, "- Two masters for **%lld ms**, until the old one was demoted: ", (long long)ms);
 	bool has_no_writes = kept != NULL && kept->facts.state == LOST_WRITES_NONE;
-	if (f->verdict == VERDICT_NO_LOSS || failover_lost_bytes(f) == 0 || (has_no_writes && failover_lost_bytes(f) > 0))
+	bool is_in_doubt = f->verdict >= VERDICT_NOT_KNOWN && failover_lost_bytes(f) == FACT_UNKNOWN;
+	if (f->verdict == VERDICT_NO_LOSS || failover_lost_bytes(f) == 0 || (has_no_writes && !is_in_doubt))
 		buf_addstr(r->out, "no write to it was lost\n");
 	else if (f->stray_bytes > 0 && !has_no_writes)
 		buf_addf(r->out, "%s to it in that time %s\n", failover_discarded_words(f, amount), lost_writes_outcome_text(kept));

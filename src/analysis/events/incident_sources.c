@@ -192,11 +192,12 @@ static void add_observed_loss(const struct incident_scope *s, const struct failo
 		incident_fact_add(out, as(fact, IF_KEPT), "the failover lost no write to %s", old);
 	else if (f->replicated_ms != 0 && f->stray_bytes <= 0)
 		add_loss_limit(s, f, as(fact, IF_NOT_KNOWN), out);
-	else if (bytes > 0)
+	else if (bytes > 0 || f->stray_bytes > 0)
 		incident_fact_add(
 		    out, as(fact, IF_MAYBE_LOSS),
-		    "not known whether the last writes to %s (up to %s) reached the new master",
-		    old, units_bytes(bytes, size));
+		    "not known whether the last writes to %s (%s %s) reached the new master", old,
+		    bytes > 0 ? "up to" : "at least",
+		    units_bytes(bytes > 0 ? bytes : f->stray_bytes, size));
 	else
 		incident_fact_add(out, as(fact, IF_NOT_KNOWN),
 				  "not known whether the last writes to %s reached the new master",

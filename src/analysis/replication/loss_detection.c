@@ -434,6 +434,15 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 		report_doubt(m, g, old, set);
 }
 
+/* True if writes are lost or in doubt, also from before redoubt's start. */
+static bool has_open_verdict(const struct loss *l, int64_t now_ms)
+{
+	if (l->record.verdict > VERDICT_NO_LOSS)
+		return !l->record.is_acknowledged;
+	return l->doubt_ms != 0 &&
+	       (l->record.at_ms == 0 || now_ms - l->doubt_ms < DATA_LOSS_ALERT_MS);
+}
+
 /* An old master can return from its file, and accept new writes after its verdict. */
 static void watch_second_master(struct model *m, struct group *g, const struct node *n)
 {
@@ -447,7 +456,7 @@ static void watch_second_master(struct model *m, struct group *g, const struct n
 		return;
 	l->old_master_id = n->id;
 	/* This process cannot answer for the writes of an earlier one. */
-	if (l->record.verdict <= VERDICT_NO_LOSS || l->record.is_acknowledged) {
+	if (!has_open_verdict(l, m->now_ms)) {
 		text_format(l->old_run_id, sizeof(l->old_run_id), "%s", n->info.run_id);
 		l->old_stream = n->copy.held.lineage[0].stream;
 	}

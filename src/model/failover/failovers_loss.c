@@ -134,8 +134,9 @@ static void detect_old_master_writes(struct failover_record *f, const struct nod
 static bool is_replaced_process(const struct failover_record *f, const struct node *old)
 {
 	int64_t begin_ms = failover_begin_ms(f);
+	bool was_seen_as_master = f->old_offset != FACT_UNKNOWN || f->old_changes_ms != 0;
 
-	return f->old_lived && old->restarts.last_ms <= begin_ms &&
+	return was_seen_as_master && f->old_lived && old->restarts.last_ms <= begin_ms &&
 	       !node_may_have_started_since(old, begin_ms);
 }
 

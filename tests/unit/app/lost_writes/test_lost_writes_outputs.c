@@ -204,7 +204,7 @@ static void report_estimates_loss_if_writes_were_not_stored(void **state)
 	tick(&w, 400000);
 	report_new_master(&w);
 	write_report(&w, &out);
-	assert_has(out.data, "the last writes to 21001 (up to 3.9 kB)");
+	assert_has(out.data, "the last writes to 21001 (at least 3.9 kB)");
 	assert_has(out.data, "in that time were LOST");
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 50);
 	write_report(&w, &out);
