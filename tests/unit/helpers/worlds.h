@@ -261,7 +261,7 @@ static inline void cluster_infos(struct world *w, bool ok)
 {
 	for (int i = 0; i < 6; i++) {
 		struct cluster_info_facts facts = {
-		    ok, 16384, ok ? 16384 : 10923, 0, ok ? 0 : 5461, 6, 3, 6, 6, 0, 0, 0, 0, 0, 0};
+		    ok, 16384, ok ? 16384 : 10923, 0, ok ? 0 : 5461, 6, 3, 6, 6, 0, 0, 0, 0, 0, 0, 0, 0};
 		struct observation o =
 		    observe(w, ASK_CLUSTER_INFO, id_of(w, "127.0.0.1", 7000 + i));
 
