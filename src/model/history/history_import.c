@@ -125,7 +125,7 @@ static void drop_key(char *detail)
 
 	if (!end)
 		return;
-	memmove(at + strlen(instead), end + 1, strlen(end));
+	memmove(at + strlen(instead), end + 1, strlen(end + 1) + 1);
 	memcpy(at, instead, sizeof(instead) - 1);
 }
 
