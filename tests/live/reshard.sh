@@ -89,14 +89,17 @@ has_settled_letter() {
 }
 check "the map follows, with the letter that a new dashboard gives" wait_for 60 "the new owner" has_settled_letter "$((before + 1200))\b"
 
+# Slots that move one by one have an event at the start and one at the end. redis-cli 8.12 moves all at once, without MIGRATE.
+events=2 total='; 1200 '
+cli "$a" info commandstats | grep -q '^cmdstat_migrate:' || events=1 total='1200 slots'
 is_told() {
-	[ "$(grep -c slots-moved "$EVENTS")" -ge 2 ]
+	[ "$(grep -c slots-moved "$EVENTS")" -ge "$events" ]
 }
-check "the end of the reshard is told" wait_for 60 "a second event" is_told
-equal "two events, from the one to the other" "2 127.0.0.1:$a -> 127.0.0.1:$b" \
+check "the end of the reshard is told" wait_for 60 "the last event" is_told
+equal "the events lead from the one to the other" "$events 127.0.0.1:$a -> 127.0.0.1:$b" \
 	"$(jq -r -s '[.[] | select(.event == "+slots-moved") | .detail | capture("(?<way>127[^ ]* -> [^ ;]*)").way] |
 		"\(length) \(unique | join(", "))"' "$EVENTS")"
-check "with how many there were" grep -Eq 'slots-moved.*; 1200 ' "$EVENTS"
+check "with how many there were" grep -Eq "slots-moved.*$total" "$EVENTS"
 equal "no critical event" 0 "$(jq -s '[.[] | select(.severity == "critical")] | length' "$EVENTS")"
 
 # --- a shard that gives up its last slots ------------------------------------------------------------
