@@ -158,6 +158,54 @@ const char *logins_refusal_text(const struct node *n, enum replica_login login,
 	return out;
 }
 
+/* --- what was not compared -------------------------------------------------------------------- */
+
+static unsigned uncompared_for_clients(const struct node *master, const struct node *replica)
+{
+	if (node_version_from(replica, 1, 0) && !node_version_from(replica, 6, 0))
+		return UNCOMPARED_PASSWORDS;
+	if (!master || !node_settings_of(master)->acl_rules ||
+	    !node_settings_of(replica)->acl_rules)
+		return UNCOMPARED_PASSWORDS | UNCOMPARED_ACLS;
+	if (acl_rules_differ(master, replica) && !acl_scope_of(master, replica).has_commands)
+		return UNCOMPARED_ACLS;
+	return 0;
+}
+
+static bool is_masterauth_compared(const struct model *m, const struct group *g,
+				   const struct node *replica)
+{
+	const struct node_settings *s = node_settings_of(replica);
+
+	FOR_EACH_MEMBER(other, m, g)
+		if (other != replica && node_answers(other) &&
+		    !node_settings_of(other)->replication_login)
+			return false;
+	return s->acl_rules || s->required_password;
+}
+
+unsigned logins_uncompared(const struct model *m, const struct group *g, const struct node *replica)
+{
+	return uncompared_for_clients(model_node(m, g->master_id), replica) |
+	       (is_masterauth_compared(m, g, replica) ? 0U : UNCOMPARED_MASTERAUTH);
+}
+
+const char *logins_uncompared_name(enum uncompared bit)
+{
+	if (bit == UNCOMPARED_MASTERAUTH)
+		return "masterauth";
+	return bit == UNCOMPARED_ACLS ? "acls" : "passwords";
+}
+
+const char *logins_uncompared_text(unsigned set)
+{
+	if (set & UNCOMPARED_ACLS)
+		return set & UNCOMPARED_MASTERAUTH ? "ACLs and masterauth" : "ACLs";
+	if (set & UNCOMPARED_PASSWORDS)
+		return set & UNCOMPARED_MASTERAUTH ? "passwords" : "client passwords";
+	return set ? "masterauth" : "";
+}
+
 /* --- for the poller --------------------------------------------------------------------------- */
 
 static bool is_refused_by_a_replica(const struct model *m, const struct group *g,

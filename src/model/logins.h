@@ -34,6 +34,21 @@ enum replica_login logins_of_replica(const struct node *n, const struct node *su
 const char *logins_refusal_text(const struct node *n, enum replica_login login,
 				char out[static SENTENCE_BYTES]);
 
+/* --- what was not compared --- */
+
+enum uncompared {
+	UNCOMPARED_PASSWORDS = 1, /* those of the clients */
+	UNCOMPARED_ACLS = 2,
+	UNCOMPARED_MASTERAUTH = 4,
+};
+/* Returns what redoubt could not compare for a promotion of `replica`, as a set of those bits. */
+unsigned logins_uncompared(const struct model *m, const struct group *g,
+			   const struct node *replica);
+/* Returns the name of one bit, for JSON and metrics. */
+const char *logins_uncompared_name(enum uncompared bit);
+/* Names a set, as in "ACLs and masterauth"; "" if it is empty. ACLs include their passwords. */
+const char *logins_uncompared_text(unsigned set);
+
 /* --- for the poller; these include differences that do not count yet --- */
 
 /* True if a replica has other ACL rules than this master. */

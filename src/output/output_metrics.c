@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "analysis/doctor/doctor.h"
 #include "model/failover/failovers.h"
+#include "model/logins.h"
 #include "analysis/failover/forecast.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/health.h"
@@ -51,6 +52,22 @@ static void write_failover_possible(struct metrics *w, const struct deployment *
 	metric_of_group(w, d, g);
 	/* No further failover can start while one runs. */
 	metric_value(w, s.outlook != FAILOVER_IMPOSSIBLE && s.outlook != FAILOVER_RUNNING);
+}
+
+static void write_uncompared(struct metrics *w, const struct deployment *d, const struct group *g)
+{
+	struct failover_state s;
+
+	if (d->kind == KIND_REPLICATION)
+		return;
+	group_failover_outlook(w->m, g, w->now_ms, &s);
+	for (unsigned bit = 1; bit <= s.readiness.uncompared; bit <<= 1) {
+		if (!(s.readiness.uncompared & bit))
+			continue;
+		metric_of_group(w, d, g);
+		metric_label(w, "what", logins_uncompared_name(bit));
+		metric_value(w, 1);
+	}
 }
 
 static void write_replicas_wanted(struct metrics *w, const struct deployment *d,
@@ -239,6 +256,8 @@ static const struct master_metric {
      .write = write_replicas_healthy},
     {"redoubt_failover_possible", "1 when a replica would be promoted automatically",
      .write = write_failover_possible},
+    {"redoubt_failover_not_compared", "1 for what the failover's readiness does not cover",
+     .write = write_uncompared},
     {"redoubt_failover_candidate", "The replica that would be promoted", .write = write_candidate},
     {"redoubt_failover_loss_bytes", "Writes that would be lost if the master died now",
      .write = write_bytes_at_risk},

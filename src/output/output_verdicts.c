@@ -10,6 +10,7 @@
 #include "analysis/health/health.h"
 #include "analysis/health/problem_format.h"
 #include "analysis/failover/readiness.h"
+#include "model/logins.h"
 #include "output/output_plan.h"
 #include "output/output_values.h"
 #include "analysis/sentinel/agreement_verdict.h"
@@ -255,6 +256,15 @@ json_t *cluster_agreement_json(const struct model *m, const struct deployment *d
 	return o;
 }
 
+static json_t *uncompared_json(unsigned set)
+{
+	json_t *names = json_array();
+	for (unsigned bit = 1; bit <= set; bit <<= 1)
+		if (set & bit)
+			json_array_append_new(names, value_string(logins_uncompared_name(bit)));
+	return names;
+}
+
 json_t *readiness_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	static const char *const outlooks[] = {
@@ -275,6 +285,7 @@ json_t *readiness_json(const struct model *m, const struct group *g, int64_t now
 	for (size_t i = 0; i < r->reason_count; i++)
 		json_array_append_new(reasons, value_string(r->reasons[i].text));
 	json_object_set_new(o, "reasons", reasons);
+	json_object_set_new(o, "not_compared", uncompared_json(r->uncompared));
 	return o;
 }
 

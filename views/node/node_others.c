@@ -191,8 +191,11 @@ static void add_ready(struct node_facts *f, const struct view_context *c, const 
 	/* The dashboard already names the candidate. */
 	bool is_plain = c->dashboard && !c->zoomed && failover.outlook == FAILOVER_READY && r->verdict == READY_YES;
 
-	facts_add(f, "ready", failover.outlook == FAILOVER_READY ? STYLE_TEXT : STYLE_WARNING, "%s",
-		  is_plain ? ready_words(r) : r->text);
+	if (is_plain && r->uncompared != 0)
+		facts_add(f, "ready", STYLE_TEXT, "%s; %s not compared", ready_words(r), readiness_uncompared(r));
+	else
+		facts_add(f, "ready", failover.outlook == FAILOVER_READY ? STYLE_TEXT : STYLE_WARNING, "%s",
+			  is_plain ? ready_words(r) : r->text);
 }
 
 static void add_peer_views(struct node_facts *f, const struct deployment *d, const struct node *n)

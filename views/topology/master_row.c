@@ -41,7 +41,7 @@ static void fill_failover(struct topo_row *row, const struct failover_state *f, 
 	else if (is_down && f->outlook == FAILOVER_READY)
 		set_failover(row, "due", STYLE_WARNING);
 	else if (f->readiness.verdict == READY_YES)
-		set_failover(row, "ok", STYLE_OK);
+		set_failover(row, f->readiness.uncompared ? "ok*" : "ok", STYLE_OK);
 	else
 		set_failover(row, "may fail", STYLE_WARNING);
 }

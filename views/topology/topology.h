@@ -37,6 +37,7 @@ enum topo_form {
 struct topo_chance {
 	const char *verdict; /* "failover ok"; NULL: nothing is said of it */
 	enum style_role style;
+	unsigned uncompared; /* what that verdict leaves out: a set of enum uncompared */
 	const char *harm; /* what would be worse with whoever takes over; "" */
 	bool certain;     /* whichever that is */
 	bool tells_next;  /* nothing but that harm is against it */

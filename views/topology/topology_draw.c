@@ -7,6 +7,7 @@
 #include "views/topology/server_table.h"
 #include "analysis/reach/access.h"
 #include "analysis/state/server_state.h"
+#include "model/logins.h"
 
 #define NOTE_ROWS 2 /* kept free, so that the notes of an incident move no pane */
 
@@ -161,27 +162,52 @@ static int ready_forms(const struct model *m, const struct topo_row *row, char f
 	return 0;
 }
 
+#define CAVEAT_BYTES 48
+
+/* Writes " (ACLs not compared)". The brief form leaves out masterauth beside the ACLs. */
+static int caveat_text(const struct topo_chance *c, bool is_brief, char out[static CAVEAT_BYTES])
+{
+	unsigned set = is_brief && (c->uncompared & UNCOMPARED_ACLS) ? UNCOMPARED_ACLS : c->uncompared;
+
+	out[0] = '\0';
+	if (set != 0 && !c->tells_next)
+		text_format(out, CAVEAT_BYTES, " (%s not compared)", logins_uncompared_text(set));
+	return text_width(out);
+}
+
+/* A narrow pane has only the mark of the Fleet's column. */
+static void draw_caveat(const struct pane *p, int y, int x, const struct topo_chance *c)
+{
+	char text[CAVEAT_BYTES];
+	bool fits = caveat_text(c, false, text) <= p->width - x || caveat_text(c, true, text) <= p->width - x;
+
+	if (text[0])
+		pane_text(p, y, x, -1, STYLE_DIM, fits ? text : "*");
+}
+
 /* Whether it can fail over comes first: without it no other word of the head matters. */
 static void draw_heading(const struct pane *p, int y, const struct view_context *c, const struct topo_row *row)
 {
-	char ready[READY_FORMS][READY_BYTES] = {""};
+	char ready[READY_FORMS][READY_BYTES] = {""}, caveat[CAVEAT_BYTES];
 	int x = 0, room, form = 0, least = ready_forms(c->model, row, ready), shortest;
 
 	for (size_t i = 0; i < READY_FORMS; i++)
 		view_use_names(c, ready[i], sizeof(ready[i]));
-	shortest = text_width(ready[READY_FORMS - 1]);
+	int caveat_width = caveat_text(&row->chance, true, caveat);
+
+	shortest = text_width(ready[READY_FORMS - 1]) + (caveat_width > 0);
 	if (row->can_fold)
 		x = pane_glyph(p, y, x, health_style(row->health), health_glyph(row->health)) + 1;
 	x = draw_letter(p, y, x, row);
 	/* A name as long as the pane must not hide what is said of it. */
 	room = p->width - x - 2 - (shortest ? shortest : text_width(row->state));
 	x = pane_text(p, y, x, room < 14 ? 14 : room, STYLE_TITLE, row->name) + 2;
-	room = p->width - x - (shortest ? 2 + text_width(ready[least]) : 0);
+	room = p->width - x - (shortest ? 2 + text_width(ready[least]) + caveat_width : 0);
 	x = draw_heading_state(p, y, x, room, row);
 	while (form + 1 < READY_FORMS &&
 	       (!ready[form][0] || text_width(ready[form]) > p->width - x))
 		form++;
-	pane_text(p, y, x, -1, row->chance.style, ready[form]);
+	draw_caveat(p, y, pane_text(p, y, x, -1, row->chance.style, ready[form]), &row->chance);
 }
 
 /* --- the pane ------------------------------------------------------------------------------ */

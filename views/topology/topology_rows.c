@@ -87,6 +87,7 @@ static void find_chance(struct topology *t, const struct view_context *c, const 
 	t->chance = (struct topo_chance){
 	    .verdict = ready_words(r),
 	    .style = health_style(readiness_health(r)),
+	    .uncompared = readiness_uncompared(r)[0] && !r->by_hand && t->failover.outlook != FAILOVER_IMPOSSIBLE ? r->uncompared : 0,
 	    .tells_next = !r->running && (r->verdict == READY_YES || readiness_lead_is(r, PROBLEM_NEXT_IS_WORSE)),
 	    .lost = node_is_down(c->model, master),
 	    .candidate_id = f.candidate_id};

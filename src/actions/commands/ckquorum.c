@@ -14,6 +14,7 @@
 #include "analysis/reach/access.h"
 #include "model/contact.h"
 #include "analysis/state/group_state.h"
+#include "model/logins.h"
 
 #define VOTERS_LISTED  30
 #define MASTERS_LISTED 5
@@ -168,6 +169,7 @@ static void add_other_masters(struct sheet *s, const struct model *m, const stru
 {
 	const struct deployment *d = model_deployment(m, checked->deployment_id);
 	size_t others = 0, ready = 0;
+	unsigned uncompared = 0;
 	struct failover_state failover;
 	const struct readiness *r = &failover.readiness;
 
@@ -179,6 +181,7 @@ static void add_other_masters(struct sheet *s, const struct model *m, const stru
 			continue;
 		others++;
 		ready += r->verdict == READY_YES;
+		uncompared |= r->verdict == READY_YES ? r->uncompared : 0;
 		if (r->verdict == READY_YES || others - ready > MASTERS_LISTED)
 			continue;
 		if (failover.blocker)
@@ -189,7 +192,9 @@ static void add_other_masters(struct sheet *s, const struct model *m, const stru
 	}
 	if (others > 0)
 		sheet_line_add(s, ready == others ? HEALTH_OK : HEALTH_WARNING, "",
-			       "Other masters: %zu of %zu can fail over.", ready, others);
+			       "Other masters: %zu of %zu can fail over%s%s%s.", ready, others,
+			       uncompared ? "; " : "", logins_uncompared_text(uncompared),
+			       uncompared ? " not compared" : "");
 }
 
 /* g may be NULL. */

@@ -8,6 +8,8 @@
 #include "analysis/failover/ranking.h"
 #include "model/replication/full_resync.h"
 #include "analysis/state/server_state.h"
+#include "actions/failover/rejoin_login.h"
+#include "model/logins.h"
 
 static bool master_responds(const struct model *m, const struct group *g)
 {
@@ -275,6 +277,18 @@ static bool awaits_empty_snapshot(const struct model *m, const struct group *g,
 	       failover_is_rescue(m, g, &loss);
 }
 
+/* In an outage nothing could be gained by comparing them first. */
+static void add_uncompared(struct action *a, const struct model *m, const struct group *g,
+			   const struct candidates *candidates)
+{
+	unsigned uncompared = 0;
+
+	for (size_t i = 0; master_responds(m, g) && i < candidates->count; i++)
+		uncompared |= logins_uncompared(m, g, candidates->nodes[i]);
+	if (a->blocked[0] == '\0')
+		rejoin_login_caveat(&a->sheet, uncompared);
+}
+
 void failover_brief_successor(struct action *a, const struct model *m, const struct group *g)
 {
 	struct candidates candidates;
@@ -292,6 +306,7 @@ void failover_brief_successor(struct action *a, const struct model *m, const str
 			add_candidate_line(a, candidates.nodes[i], &s,
 					   candidates.count > 1 ? "maybe master" : "new master");
 	}
+	add_uncompared(a, m, g, &candidates);
 	/* Lists the replicas that were not chosen because they would be worse. */
 	for (size_t i = 0; chosen && !has_selected(a, m, g) && i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);

@@ -2,6 +2,7 @@
 
 #include "analysis/failover/successor.h"
 #include "analysis/state/server_state.h"
+#include "model/logins.h"
 
 void rejoin_login_warn(struct sheet *s, const struct model *m, const struct group *g,
 		       const struct node *successor)
@@ -17,4 +18,10 @@ void rejoin_login_warn(struct sheet *s, const struct model *m, const struct grou
 	if (n)
 		sheet_line_add(s, HEALTH_WARNING, n == master ? "old master" : "replica",
 			       "%s: correct that first", text);
+}
+
+void rejoin_login_caveat(struct sheet *s, unsigned uncompared)
+{
+	if (uncompared != 0)
+		sheet_caveat_add(s, "not compared", logins_uncompared_text(uncompared));
 }

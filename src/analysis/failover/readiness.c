@@ -9,6 +9,7 @@
 #include "analysis/health/problem_format.h"
 #include "analysis/reach/access.h"
 #include "model/contact.h"
+#include "model/logins.h"
 #include "model/server_kind.h"
 #include "model/store.h"
 
@@ -60,6 +61,11 @@ const char *ready_words(const struct readiness *r)
 	if (r->is_plain) /* it never has one, so a doubt concerns the manual one */
 		return r->verdict == READY_YES ? "no automatic failover" : words[r->verdict];
 	return "NO automatic failover";
+}
+
+const char *readiness_uncompared(const struct readiness *r)
+{
+	return r->verdict == READY_YES && !r->running ? logins_uncompared_text(r->uncompared) : "";
 }
 
 void readiness_add_reason(struct readiness_ctx *w, struct problem p, const char *said)
@@ -279,6 +285,8 @@ static void sum_up(const struct readiness_ctx *w)
 		ADD(r, "candidate %s", endpoint_format(&next->addr, addr));
 	else
 		ADD(r, "%zu replica%s to choose from", w->f.eligible, w->f.eligible == 1 ? "" : "s");
+	if (readiness_uncompared(r)[0] != '\0')
+		ADD(r, "; %s not compared", readiness_uncompared(r));
 }
 
 /* Leaves the large arrays alone: clearing them would cost more than judging a healthy group. */

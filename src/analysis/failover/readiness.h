@@ -28,6 +28,7 @@ struct readiness {
 	bool is_plain;               /* a set that never has one by itself */
 	bool running;                /* one is: no further one now, and that is no bad news */
 	bool is_certain;             /* one comes, even if the new master would refuse writes */
+	unsigned uncompared;         /* of any candidate: a set of enum uncompared (model/logins.h) */
 	size_t reason_count;
 	size_t lead;                 /* the reason that `text` has; reason_count: none */
 	bool has_next;               /* the rules choose a replica, or one of several that are equal */
@@ -48,6 +49,8 @@ enum health ready_health(enum ready r);
 enum health readiness_health(const struct readiness *r);
 /* The verdict as it is said everywhere: "failover ok", "NO failover", "failover running". */
 const char *ready_words(const struct readiness *r);
+/* Returns what a verdict "yes" leaves out, as in "ACLs and masterauth"; "" for other verdicts. */
+const char *readiness_uncompared(const struct readiness *r);
 /* Returns the first reason of that kind, or NULL. */
 const struct readiness_reason *readiness_reason(const struct readiness *r, enum problem_kind kind);
 /* True if the reason that `text` has is of that kind. */

@@ -8,7 +8,9 @@
 #include "analysis/failover/successor.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/state/transition.h"
+#include "base/text.h"
 #include "model/cluster/cluster_state.h"
+#include "model/logins.h"
 #include "model/node_settings.h"
 #include "model/sentinel/agreement.h"
 
@@ -109,28 +111,28 @@ static void check_versions(struct readiness_ctx *w)
 				 .count = (int64_t)s.count);
 }
 
-/* Names the logins that redoubt has not read, as the end of the evidence. */
-static const char *uncompared_logins(const struct readiness_ctx *w, const struct node *n)
-{
-	const struct node *master = model_node(w->m, w->g->master_id);
+#define UNCOMPARED_BYTES 48
 
-	if (node_version_from(n, 1, 0) && !node_version_from(n, 6, 0))
-		return "; passwords not compared";
-	if (!master || !node_settings_of(master)->acl_rules || !node_settings_of(n)->acl_rules)
-		return "; passwords and ACLs not compared";
-	FOR_EACH_MEMBER(other, w->m, w->g)
-		if (other != n && node_answers(other) &&
-		    !node_settings_of(other)->replication_login)
-			return "; masterauth not compared";
-	return "";
+/* Notes the logins that redoubt has not read, and names them as the end of the evidence. */
+static const char *uncompared_logins(const struct readiness_ctx *w, const struct node *n,
+				     char out[static UNCOMPARED_BYTES])
+{
+	unsigned uncompared = logins_uncompared(w->m, w->g, n);
+
+	if (uncompared == 0)
+		return "";
+	w->r->uncompared |= uncompared;
+	text_format(out, UNCOMPARED_BYTES, "; %s not compared", logins_uncompared_text(uncompared));
+	return out;
 }
 
 static void state_evidence(struct readiness_ctx *w, const struct node *n, const struct successor *s)
 {
+	char text[UNCOMPARED_BYTES];
 	bool is_known;
 	int64_t wanted = server_config_of(n, CONFIG_MIN_REPLICAS, &is_known);
 	const char *plural = s->replicas_left == 1 ? "" : "s";
-	const char *logins = uncompared_logins(w, n);
+	const char *logins = uncompared_logins(w, n, text);
 
 	if (n->info.good_replicas == FACT_UNKNOWN)
 		readiness_prove(w, "its %s allow writes%s",
@@ -157,13 +159,14 @@ void prove_writes(struct readiness_ctx *w)
 {
 	const struct node *n;
 	struct successor s;
+	char text[UNCOMPARED_BYTES];
 
 	for (size_t at = 0; !w->r->running && (n = readiness_next_candidate(w, &at));) {
 		if (!check_access(w, n))
 			continue;
 		if (n->info_at_ms == 0 || awaits_master(w)) {
 			readiness_prove(w, "it has the default settings (assumed)%s",
-					uncompared_logins(w, n));
+					uncompared_logins(w, n, text));
 			continue;
 		}
 		check_cluster_state(w, n);

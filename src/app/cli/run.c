@@ -63,11 +63,11 @@ static void print_warnings(struct run *r, const struct sheet *s)
 	for (size_t i = 0; i < s->line_count; i++) {
 		const struct sheet_line *l = &s->lines[i];
 
-		if (l->health < HEALTH_WARNING)
+		if (l->health < HEALTH_WARNING && !l->is_caveat)
 			continue;
 		text_format(text, sizeof(text), "%s%s%s", l->label, l->label[0] ? ": " : "",
 			    l->text);
-		run_print(r, RUN_WARNING, 0, text);
+		run_print(r, l->is_caveat ? RUN_STEP : RUN_WARNING, 0, text);
 	}
 }
 

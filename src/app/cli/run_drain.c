@@ -215,6 +215,16 @@ static int print_result(struct run *r, const struct drain *d)
 	return run_end(r, status_of(r, d), 0, text);
 }
 
+static void wait_for_logins(struct run *r, const struct drain *d)
+{
+	const struct wait w = wait_begin(0);
+
+	for (size_t i = 0; i < d->count; i++)
+		while (!r->app->quitting &&
+		       watch_awaits_logins(r->app->watch, d->moves[i].group_id))
+			wait_turn(r->app, w, "waiting for the members' masterauth");
+}
+
 static int execute_drain(struct run *r)
 {
 	char why[SENTENCE_BYTES];
@@ -225,6 +235,9 @@ static int execute_drain(struct run *r)
 	if (!d)
 		return run_end(r, EXIT_REFUSED, 0, why);
 	r->several = true;
+	wait_for_logins(r, d);
+	if (r->app->quitting)
+		return run_stopped(r);
 	if (r->app->options->yes)
 		drain_add_warnings(r->app, &dialog);
 	else if (d->movable > 0)

@@ -477,6 +477,16 @@ bool drain_is_moving(const struct app *app)
 }
 
 /* d->busy prevents recursion: sending a command calls this function again. */
+/* A dialog that was left keeps its plan, so the time is limited. */
+static void keep_logins(struct app *app, const struct drain *d)
+{
+	if (!app->watch || d->state != DRAIN_PLANNED ||
+	    clock_mono_ms() - d->changed_ms > SETTINGS_FOR_MS)
+		return;
+	for (size_t i = 0; i < d->count; i++)
+		watch_keep_logins(app->watch, d->moves[i].group_id);
+}
+
 void drain_advance(struct app *app)
 {
 	struct drain *d = app->drain;
@@ -485,6 +495,7 @@ void drain_advance(struct app *app)
 	d->busy = true;
 	if (d->state == DRAIN_MOVING)
 		advance_plan(app, d);
+	keep_logins(app, d);
 	drain_check_host(app);
 	d->busy = false;
 }

@@ -14,6 +14,7 @@
 #include "actions/endpoint/dialog.h"
 #include "analysis/endpoint/describe.h"
 #include "actions/action/manager_warning.h"
+#include "model/logins.h"
 
 static const struct {
 	const char *label;
@@ -213,12 +214,27 @@ static void describe_planned(const struct app *app, const struct drain_switchove
 	endpoint_warn_of_delay(s, app->model, model_group(app->model, switchover->group_id));
 }
 
+static void describe_uncompared(const struct model *m, const struct drain *d, struct sheet *s)
+{
+	unsigned uncompared = 0;
+
+	for (size_t i = 0; d->state == DRAIN_PLANNED && i < d->count; i++) {
+		const struct group *g = model_group(m, d->moves[i].group_id);
+		const struct node *to = model_node(m, d->moves[i].to_id);
+
+		if (g && to && d->moves[i].stage == MOVE_WAITS)
+			uncompared |= logins_uncompared(m, g, to);
+	}
+	rejoin_login_caveat(s, uncompared);
+}
+
 void drain_add_warnings(const struct app *app, struct sheet *s)
 {
 	const struct drain *d = app->drain;
 	for (size_t i = 0; d->state == DRAIN_PLANNED && i < d->count; i++)
 		if (d->moves[i].stage == MOVE_WAITS)
 			describe_planned(app, &d->moves[i], s);
+	describe_uncompared(app->model, d, s);
 	for (size_t i = 0; i < d->count; i++)
 		if (operator_warning_add(s, app->model, d->moves[i].group_id, UNDOABLE_ROLES))
 			break;

@@ -228,6 +228,10 @@ struct drain *drain_open(struct app *app, const char *host, char *why, size_t si
 	struct drain *d = new_drain(known_name(app, &h), count);
 	for (size_t i = 0; i < count; i++)
 		add_switchover(app, d, &moves[i]);
+	for (size_t i = 0; app->watch && i < count; i++)
+		if (d->moves[i].stage == MOVE_WAITS &&
+		    !app_is_read_only(app, d->moves[i].deployment_id))
+			watch_read_logins(app->watch, d->moves[i].group_id);
 	d->nodes = h.count;
 	free(moves);
 	host_free(&h);

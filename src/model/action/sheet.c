@@ -14,7 +14,7 @@ static struct sheet_line *new_line(struct sheet *s, enum sheet_line_kind kind, e
 	line->kind = kind;
 	line->health = health;
 	line->before = false; /* lines are written anew in their places */
-	line->is_pinned = false;
+	line->is_pinned = line->is_caveat = false;
 	text_format(line->label, sizeof(line->label), "%s", label);
 	return line;
 }
@@ -45,6 +45,16 @@ void sheet_detail_add(struct sheet *s, enum health health, const char *label, co
 	if (line != NULL)
 		text_vformat(line->text, sizeof(line->text), fmt, ap);
 	va_end(ap);
+}
+
+void sheet_caveat_add(struct sheet *s, const char *label, const char *text)
+{
+	struct sheet_line *line = new_line(s, SHEET_FACT, HEALTH_OK, label);
+	if (line == NULL)
+		return;
+	line->look = LOOK_PLAIN;
+	line->is_pinned = line->is_caveat = true;
+	text_format(line->text, sizeof(line->text), "%s", text);
 }
 
 void sheet_mark_commands(struct sheet *s, size_t first, enum sheet_line_kind kind)

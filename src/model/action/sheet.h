@@ -40,6 +40,7 @@ struct sheet_line {
 	enum health health; /* how it is drawn */
 	bool before;        /* as it was then, and is not looked at any more */
 	bool is_pinned;     /* shown with the summary although it is no warning */
+	bool is_caveat;     /* such a line that scripts print too */
 	char label[20];
 	char text[SENTENCE_BYTES];
 };
@@ -76,6 +77,8 @@ void sheet_line_add(struct sheet *s, enum health health, const char *label, cons
 void sheet_line_add_once(struct sheet *s, enum health health, const char *label, const char *text);
 void sheet_detail_add(struct sheet *s, enum health health, const char *label, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
+/* Adds what the checks have left out. It is always shown, but is no warning. */
+void sheet_caveat_add(struct sheet *s, const char *label, const char *text);
 /* Turns the lines from index `first` on into commands of that kind. Warnings among them remain facts. */
 void sheet_mark_commands(struct sheet *s, size_t first, enum sheet_line_kind kind);
 

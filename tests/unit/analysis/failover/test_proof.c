@@ -3,6 +3,7 @@
 
 #include "analysis/failover/readiness.h"
 #include "analysis/failover/manual_failover.h"
+#include "model/logins.h"
 #include "model/store.h"
 #include "tests/unit/helpers/acl_said.h"
 #include "tests/unit/helpers/client_lines.h"
@@ -80,14 +81,17 @@ static void logins_that_were_not_read_are_named(void **state)
 	(void)state;
 	apply_acl_list(&w, 21002, "user default on nopass ~* +@all");
 	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES,
-			 "allow writes; passwords and ACLs not compared");
+			 "allow writes; ACLs and masterauth not compared");
+	assert_has(look(&w, 21001).text, "; ACLs and masterauth not compared");
 	apply_acl_list(&w, 21001, "user default on nopass ~* +@all");
 	apply_acl_list(&w, 21003, "user default on nopass ~* +@all");
 	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES,
 			 "allow writes; masterauth not compared");
+	assert_int_equal(look(&w, 21001).uncompared, UNCOMPARED_MASTERAUTH);
 	apply_replication_login(&w, 21001, "", "");
 	apply_replication_login(&w, 21003, "", "");
 	assert_null(strstr(look(&w, 21001).conditions[CONDITION_WRITES].evidence, "not compared"));
+	assert_null(strstr(look(&w, 21001).text, "not compared"));
 	world_end(&w);
 }
 

@@ -186,7 +186,8 @@ static void nodes_reported_up_by_cluster_peer_are_healthy(void **state)
 	for (int port = 7001; port <= 7003; port++)
 		assert_string_equal(group_status(w.m, group_of(&w, port)), "ok");
 	assert_string_equal(ready(&w, 7001).text,
-			    "failover ok: 2 of 2 other masters up, candidate 127.0.0.1:7004");
+			    "failover ok: 2 of 2 other masters up, candidate 127.0.0.1:7004; ACLs "
+			    "and masterauth not compared");
 	world_end(&w);
 }
 
