@@ -6,6 +6,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/copies/copy_record.h"
 #include "model/store.h"
 #include "model/replication/full_resync.h"
 
@@ -76,6 +77,7 @@ static const char *const names[] = {
     "cluster-databases",
     "appenddirname",
     "appendfilename",
+    "preload-file",
 };
 #define NAME_COUNT (sizeof(names) / sizeof(names[0]))
 _Static_assert(NAME_COUNT <= SETTINGS_MAX, "a node has room for each setting");
@@ -109,12 +111,14 @@ static const char *const compared[] = {
     "cluster-databases",
     "appenddirname",
     "appendfilename",
+    "preload-file",
 };
 
 bool setting_is_path(const char *name)
 {
 	return strcmp(name, "dir") == 0 || strcmp(name, "dbfilename") == 0 ||
-	       strcmp(name, "appenddirname") == 0 || strcmp(name, "appendfilename") == 0;
+	       strcmp(name, "appenddirname") == 0 || strcmp(name, "appendfilename") == 0 ||
+	       strcmp(name, "preload-file") == 0;
 }
 
 /* In a cluster, Redis 8 reports `databases` as 1, and other servers report the configured value. */
@@ -315,4 +319,6 @@ void apply_settings(struct model *m, const struct observation *obs, struct node 
 		store_numbers(m, obs, n);
 	if (is_group_read || q == ASK_USERS || q == ASK_UNWRITTEN || q == ASK_ACL_RULES)
 		store_texts(m, obs, node_settings_edit(n));
+	if (is_group_read)
+		copy_record_note_settings(n);
 }

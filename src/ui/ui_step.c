@@ -4,6 +4,7 @@
 
 #include "actions/action/dry_run.h"
 #include "actions/commands/nodes.h"
+#include "analysis/copies/copies.h"
 #include "analysis/copies/kept_files.h"
 #include "analysis/failover/ranking.h"
 #include "analysis/maintenance/roll.h"
@@ -395,6 +396,14 @@ static void describe_start(const struct ui *ui, const struct plan_step *step, co
 
 	if (keeps_files)
 		describe_kept_files(step, n, s);
+	if (copy_preload_hides_files(n))
+		sheet_line_add(s, HEALTH_WARNING, "first remove",
+			       "preload-file from its configuration and command line, unless that "
+			       "backup is newer than its data files");
+	if (copy_preload_hides_files(n))
+		sheet_line_add(s, HEALTH_WARNING, "first remove",
+			       "preload-file from its configuration and command line, unless that "
+			       "backup is newer than its data files");
 	step_line(ui->app->model, step, &text);
 	if (text.len > 0 && step->form != STEP_START)
 		ADD_LINE("first set", "%s in its configuration file",

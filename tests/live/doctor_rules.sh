@@ -193,4 +193,17 @@ if server_has 702; then
 else
 	rule nodes-disagree cli "${PORTS[2]}" cluster forget "$(cli "${PORTS[1]}" cluster myid)"
 fi
+
+# --- a server that was restored from a backup --------------------------------------------------------
+
+if [ -n "$(cli "${PORTS[0]}" config get preload-file)" ]; then
+	cli "${PORTS[1]}" save >/dev/null
+	cp "$WORK/${PORTS[1]}/dump.rdb" "$WORK/backup.rdb"
+	free_ports 1
+	start_node "${PORTS[0]}" "appendonly yes" "preload-file rdb:$WORK/backup.rdb"
+	ONE=127.0.0.1:${PORTS[0]}
+	wait_check 60 "preload-file is found" found preload-file
+else
+	skip "preload-file: it needs Redis 8.10"
+fi
 finish

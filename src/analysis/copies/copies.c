@@ -214,7 +214,7 @@ struct copy copy_of(const struct model *m, const struct node *n)
 		c.held = copy_record_last_seen(m, &n->copy);
 		add_sentinel_report(m, &c);
 	}
-	c.may_have_saved = c.loads != LOADS_AOF && !n->copy.never_saves &&
+	c.may_have_saved = c.loads != LOADS_AOF && !n->copy.never_saves && !n->copy.preloads &&
 			   n->config[CONFIG_SAVES] != 0 && c.state != COPY_RUNNING;
 	c.restarted = restarted_set(&c);
 	if (c.state == COPY_GONE)
@@ -315,6 +315,11 @@ bool copy_file_may_be_better(const struct node *n)
 	return (r->snapshot.kind == DATA_KEYS && r->snapshot.keys / 2 > r->held.keys) ||
 	       (node_says_master(n) && n->info.aof_enabled == 1 && r->snapshot.at_ms == 0 &&
 		n->info.replicated_bytes <= 0);
+}
+
+bool copy_preload_hides_files(const struct node *n)
+{
+	return n->copy.preloads && (n->copy.aof_bytes > 0 || !n->copy.never_saves);
 }
 
 bool copy_was_replicated(const struct copy *c)

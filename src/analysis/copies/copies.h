@@ -51,6 +51,8 @@ struct copy copy_of(const struct model *m, const struct node *n);
 bool copy_was_replicated(const struct copy *c);
 /* True if a save may erase keys: n loaded its AOF instead of the RDB file, or most keys were deleted. */
 bool copy_file_may_be_better(const struct node *n);
+/* True if a start would load the backup in preload-file, although n has data files of its own. */
+bool copy_preload_hides_files(const struct node *n);
 /* Call before each observation. Keeps what peers report of unseen servers. */
 void copies_observe(struct model *m, const struct node *source);
 /*

@@ -81,7 +81,7 @@ static const char *restart_words(const struct copy *c)
 			return "the same (snapshot)";
 		return c->restarted.at_ms != 0 ? NULL : "old snapshot, if any";
 	default:
-		return "unknown";
+		return c->node->copy.preloads ? "a backup (preload-file)" : "unknown";
 	}
 }
 

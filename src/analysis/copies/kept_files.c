@@ -19,6 +19,8 @@ unsigned kept_files_of(const struct model *m, const struct node *n)
 
 	if (n->is_sentinel)
 		return 0;
+	if (n->copy.preloads)
+		return KEEPS_RDB | KEEPS_AOF;
 	return (lacks_rdb ? 0 : KEEPS_RDB) | (lacks_aof ? 0 : KEEPS_AOF);
 }
 

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "analysis/copies/copies.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/clients/client_errors.h"
@@ -136,6 +137,16 @@ static bool started_with_new_aof(const struct doctor_ctx *e, const struct node *
 	return true;
 }
 
+static bool preloads_backup(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	(void)e;
+	if (!doctor_is_data_node(n) || !copy_preload_hides_files(n))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "preload-file is set: a restart loads that backup, not the current data");
+	return true;
+}
+
 /* A master without persistence loses its data in a restart, and its replicas copy that loss. */
 static bool saves_nothing(const struct doctor_ctx *e, const struct group *g, char *text)
 {
@@ -242,6 +253,15 @@ static const struct doctor_rule rules[] = {
 	       "keep its supervisor from starting it again, and stop it only with SHUTDOWN SAVE",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = saves_nothing},
+    {.id = "preload-file",
+     .severity = FINDING_WARNING,
+     .what = "a server was started from a backup with preload-file",
+     .why = "Each start with that setting loads the backup again, and discards the append-only "
+	    "file. A master's replicas then copy the backup.",
+     .advice = "remove preload-file from its configuration file and command line; this finding "
+	       "stays until its next restart",
+     .source = "server.c:loadDataFromDisk",
+     .of_node = preloads_backup},
     {.id = "aof-new",
      .severity = FINDING_INFO,
      .topic = FINDING_PAST,

@@ -35,6 +35,8 @@ static enum restart_persistence persistence_of(const struct node *n)
 	bool reported;
 	bool saves = server_config_of(n, CONFIG_SAVES, &reported) != 0;
 
+	if (n->copy.preloads)
+		return STORE_PRELOADS;
 	if (n->info.aof_enabled == 1)
 		return aof_is_incomplete(&n->info) ? STORE_AOF_FAILS : STORE_AOF;
 	if (status_failed(n->info.rdb_last_bgsave_status))
@@ -156,6 +158,8 @@ static const char *full_resync_reason(const struct restart_cost *c)
 		return "it has an append-only file";
 	if (c->store == STORE_RDB_FAILS)
 		return "its last save failed";
+	if (c->store == STORE_PRELOADS)
+		return "it loads the backup in preload-file";
 	if (c->store == STORE_NOTHING)
 		return "it saves nothing";
 	return c->as_master ? "it is older than 7.0" : "the backlog is too small for its restart";
@@ -217,6 +221,16 @@ const char *restart_loss_text(const struct restart_cost *c, char out[static REST
 		    "its append-only file is incomplete, so a restart can lose its %s key%s%s: "
 		    "check "
 		    "its disk, and let BGREWRITEAOF finish first",
+		    count, c->keys == 1 ? "" : "s", functions);
+	else if (c->store == STORE_PRELOADS)
+		FORMAT_OUT(
+		    "a start with preload-file replaces its %s key%s%s by that backup: remove that "
+		    "setting from its configuration, and stop it with SHUTDOWN SAVE",
+		    count, c->keys == 1 ? "" : "s", functions);
+	else if (c->store == STORE_PRELOADS)
+		FORMAT_OUT(
+		    "a start with preload-file replaces its %s key%s%s by that backup: remove that "
+		    "setting from its configuration, and stop it with SHUTDOWN SAVE",
 		    count, c->keys == 1 ? "" : "s", functions);
 	else if (c->store == STORE_UNKNOWN)
 		FORMAT_OUT("it may save nothing, and lose %s key%s%s: stop it with SHUTDOWN SAVE",

@@ -18,6 +18,7 @@ enum restart_persistence {
 	/* The last save failed, so the server will refuse to shut down and be killed. */
 	STORE_RDB_FAILS,
 	STORE_AOF_FAILS, /* the append-only file lacks writes, or does not exist yet */
+	STORE_PRELOADS,  /* whatever it saves, a start loads the backup that preload-file names */
 };
 
 struct restart_cost {

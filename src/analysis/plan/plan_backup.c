@@ -456,13 +456,13 @@ void state_shared_losses(struct planner *p)
 	}
 }
 
-/* A copy of a large AOF takes minutes, so an outage waits only if a resync would erase writes. */
+/* A copy of a large AOF takes minutes, so an outage waits only if the start can erase writes. */
 static bool may_delay_start(const struct planner *p, const struct draft *step, const struct node *n)
 {
 	const struct group *g = model_group(p->m, step->server.group_id);
 	const struct node *master = g ? model_node(p->m, g->master_id) : NULL;
 
-	if (!step->is_urgent)
+	if (!step->is_urgent || n->copy.preloads)
 		return true;
 	return step->server.lost_id == n->id && master && node_says_master(master);
 }

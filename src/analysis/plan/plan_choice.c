@@ -285,6 +285,8 @@ static const struct node *choose_while_loading(const struct chain *c, const stru
 	const struct node *best = find_best(c, STANDING_RUNNING, master);
 	enum overwrite_loss loss = best ? loss_of(c, best, master) : OVERWRITE_NONE;
 
+	if (loss >= OVERWRITE_MAYBE && master->copy.preloads)
+		return best;
 	if (loss == OVERWRITE_BETTER && master->info.aof_enabled != 1 &&
 	    !copy_of(c->p->m, master).may_have_saved)
 		return best;

@@ -71,7 +71,8 @@ static void stop_rival(struct chain c, const struct node *rival, const struct no
 {
 	if (!planner_claim(c.p, rival))
 		return;
-	if (!restarts_with_all_of(c.p->m, rival, rival) && rival->config[CONFIG_SAVES] != 1 &&
+	if (!restarts_with_all_of(c.p->m, rival, rival) &&
+	    (rival->config[CONFIG_SAVES] != 1 || rival->copy.preloads) &&
 	    !restarts_with_all_of(c.p->m, n, rival) && !answer_allows_resync(rival))
 		add_backup(&c, rival, n);
 	chain_add(&c, STEP_STOP_RIVAL, rival, n);
@@ -583,7 +584,7 @@ static void plan_loading(struct chain *c, const struct node *master)
 	c->phase = PLAN_WRITES;
 	step = await_phase(c, STEP_AWAIT_LOAD, master, replica);
 	chain_wait(c, step);
-	if (replica && master->info.aof_enabled != 1)
+	if (replica && (master->info.aof_enabled != 1 || master->copy.preloads))
 		state_loss(c, step, replica, master);
 }
 

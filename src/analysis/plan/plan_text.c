@@ -552,6 +552,36 @@ static void mention_kept_files(const struct plan_step *step, struct plan_text *o
 		ADD(out->text, "; keep %s files first", step->server_count > 1 ? "their" : "its");
 }
 
+/* Returns the first server that the step starts, and whose files a backup would replace. */
+static const struct node *find_preloading(const struct model *m, const struct plan_step *step)
+{
+	for (size_t i = 0; i < step->server_count; i++) {
+		const struct node *n = model_node(m, step->servers[i].node_id);
+
+		if (n && step->servers[i].kept_files != 0 && copy_preload_hides_files(n))
+			return n;
+	}
+	return NULL;
+}
+
+static void mention_preload(const struct format_ctx *s, const struct plan_step *step,
+			    struct plan_text *out)
+{
+	if (find_preloading(s->m, step))
+		ADD(out->text, ", and remove preload-file from %s configuration",
+		    step->server_count > 1 ? "their" : "its");
+}
+
+static void describe_preload_loss(const struct format_ctx *s, const struct plan_step *step,
+				  char *out)
+{
+	const struct node *n = find_preloading(s->m, step);
+
+	if (n)
+		ADD(out, "%sif preload-file stays set, all writes on %s since that backup",
+		    out[0] ? "; " : "", NAME(s, n->id));
+}
+
 /* After the reset, no Sentinel would demote it. */
 static void mention_service(const struct format_ctx *s, const struct plan_step *step,
 			    struct plan_text *out)
@@ -649,6 +679,7 @@ void plan_outline(const struct format_ctx *s, const struct plan_step *step, stru
 	mention_doubt(s, step, out);
 	name_sentinels(s, step, out);
 	mention_kept_files(step, out);
+	mention_preload(s, step, out);
 	mention_service(s, step, out);
 	mention_relative(s, step, out);
 	mention_restart(s, step, out);
@@ -667,6 +698,7 @@ void plan_describe(const struct format_ctx *s, const struct plan_step *step, str
 						   : "after step",
 			    step->waits_for[i] + 1);
 	describe_losses(s, step, false, out->loss);
+	describe_preload_loss(s, step, out->loss);
 	for (size_t i = 0; i < PLAN_ANSWERS_MAX && row->answers[i] != ANSWER_NONE; i++) {
 		out->answers[out->answer_count++].answer = row->answers[i];
 		describe_answer(s, step, row->answers[i], out->answers[i].consequence);

@@ -131,7 +131,7 @@ static bool deserves_warning(const struct model *m, const struct group *g,
 /* True if n has exited, and has persistence. Without it, a restart is not worth waiting for. */
 static bool can_restart_with_data(const struct node *n)
 {
-	if (node_presence(n) != PRESENCE_REFUSED || n->info_at_ms == 0)
+	if (node_presence(n) != PRESENCE_REFUSED || n->info_at_ms == 0 || n->copy.preloads)
 		return false;
 	return n->info.aof_enabled == 1 || n->config[CONFIG_SAVES] != 0;
 }

@@ -508,6 +508,7 @@ static const struct state_field fields_copy_record[] = {
 	INT(copy_record, aof_offset, 0, STATE_LIMIT),
 	BOOL(copy_record, is_linked),
 	BOOL(copy_record, never_saves),
+	BOOL(copy_record, preloads),
 };
 RECORD_OF(copy_record, copy_record, NULL);
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/number.h"
+#include "base/text.h"
 #include "model/copies/change_counter.h"
 #include "model/node_settings.h"
 #include "model/replication/stale_replica.h"
@@ -430,11 +431,48 @@ static void note_save(const struct model *m, const struct node *n, const struct 
 static enum restart_source restart_source_of(const struct copy_record *r,
 					     const struct info_facts *f)
 {
+	if (r->preloads)
+		return LOADS_UNKNOWN;
 	if (f->aof_enabled == 1)
 		return status_failed(f->aof_last_write_status) ? LOADS_UNKNOWN : LOADS_AOF;
 	if (f->aof_enabled != 0)
 		return LOADS_UNKNOWN;
 	return r->snapshot.kind == DATA_EMPTY ? LOADS_NOTHING : LOADS_SNAPSHOT;
+}
+
+/* Writes the value of preload-file that names the file which n would load anyway. */
+static void write_own_preload(const struct node *n, char *out, size_t size)
+{
+	char dir[SETTING_VALUE_BYTES] = "", log[SETTING_VALUE_BYTES] = "";
+	char name[SETTING_VALUE_BYTES] = "";
+	bool has_aof = n->info.aof_enabled == 1;
+
+	settings_value(n, "dir", dir);
+	settings_value(n, "appenddirname", log);
+	settings_value(n, has_aof ? "appendfilename" : "dbfilename", name);
+	if (has_aof)
+		text_format(out, size, "aof:%s/%s/%s.manifest", dir, log, name);
+	else
+		text_format(out, size, "rdb:%s/%s", dir, name);
+}
+
+static bool preloads_backup(const struct node *n)
+{
+	char value[SETTING_VALUE_BYTES], own[4 * SETTING_VALUE_BYTES];
+
+	if (!settings_value(n, "preload-file", value) || !value[0])
+		return false;
+	write_own_preload(n, own, sizeof(own));
+	return strcmp(value, own) != 0;
+}
+
+/* Until a new process has reported its settings, those of the previous one count. */
+void copy_record_note_settings(struct node *n)
+{
+	if (node_settings_of(n)->values)
+		n->copy.preloads = preloads_backup(n);
+	if (n->copy.preloads)
+		n->copy.loads = LOADS_UNKNOWN;
 }
 
 /* --- updates ---------------------------------------------------------------------------------- */

@@ -12,6 +12,8 @@
  * - Files outlast the server. A full resync may leave an RDB file even without save points, and
  *   with them a stopped server may have saved at its shutdown. An AOF that redoubt saw being
  *   enabled counts only after a CONFIG REWRITE.
+ * - With preload-file (Redis 8.10), a start loads a backup and discards the AOF. The setting may have
+ *   come from a command line that is not repeated, so what the next start loads is unknown.
  * - A restarted server has loaded its own AOF if the file has not shrunk. At the same size, only
  *   keys with a TTL may be missing.
  */
@@ -25,6 +27,8 @@
  * Call before f replaces n->info.
  */
 void copy_record_update(struct model *m, struct node *n, const struct info_facts *f);
+/* Call when n has reported its settings. */
+void copy_record_note_settings(struct node *n);
 /* Returns the replication history as far as one reply describes it. The kind stays unknown. */
 struct data_set copy_record_reported_set(const struct info_facts *f);
 /* Derives the record from n->info, if a key frame of an earlier format had none. */

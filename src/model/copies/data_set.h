@@ -69,6 +69,7 @@ struct copy_record {
 	int64_t aof_bytes, aof_offset; /* the size of the AOF at that replication offset */
 	bool is_linked;                /* it was a replica with its link up */
 	bool never_saves;              /* it has no save points, so a shutdown writes no snapshot */
+	bool preloads;                 /* a start may load the backup that preload-file names */
 };
 
 /* Returns a digest of a replication id; 0 for an empty id, or one of zeros. */

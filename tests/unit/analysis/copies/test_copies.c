@@ -1,11 +1,14 @@
 /* The copies in situations that the enumeration lacks: load, failovers, flushes and the history. */
 #include "analysis/membership/retention.h"
 #include "analysis/copies/copy_text.h"
+#include "analysis/copies/kept_files.h"
 #include "analysis/copies/overwrite.h"
 #include "analysis/plan/plan.h"
+#include "analysis/plan/plan_text.h"
 #include "analysis/replication/lag.h"
 #include "model/history/import_copies.h"
 #include "tests/unit/helpers/actions.h"
+#include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/outage_group.h"
 
 static enum copy_order order(int a, int b)
@@ -608,6 +611,45 @@ static void a_lost_replica_is_retained_if_its_data_has_diverged(void **state)
 	}
 }
 
+/* Returns the step that starts the server. */
+static const struct plan_step *start_of(int index)
+{
+	const struct node *n = outage_node(&o, index);
+	const struct recovery_plan *plan =
+	    recovery_plan_of(o.w.m, model_deployment(o.w.m, n->deployment_id), o.w.now);
+
+	for (size_t i = 0; i < plan->step_count; i++) {
+		const struct plan_step *step = &plan->steps[i];
+
+		if (step->kind == PLAN_START && step->form < HOLD_START &&
+		    step->about.node_id == n->id)
+			return step;
+	}
+	fail_msg("no step starts the server");
+	return NULL;
+}
+
+static void a_master_with_preload_file_does_not_restart_as_the_master(void **state)
+{
+	struct plan_text text;
+
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_AOF);
+	apply_array_reply(&o.w, OUTAGE_PORT, ASK_COMPARED_SETTINGS, "preload-file,rdb:/old.rdb");
+	write_for(2, 0);
+	outage_run(&o, 3);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_run(&o, 8);
+	assert_int_equal(copy(0).survives.kind, DATA_UNKNOWN);
+
+	const struct plan_step *step = start_of(0);
+
+	assert_int_equal(step->form, STEP_START_AS_REPLICA);
+	assert_int_equal(step->servers->kept_files, KEEPS_RDB | KEEPS_AOF);
+	plan_describe(&(struct format_ctx){.m = o.w.m, .now_ms = o.w.now}, step, &text);
+	assert_has(text.text, "remove preload-file");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -631,6 +673,7 @@ int main(void)
 	    cmocka_unit_test(a_resyncing_replica_with_expired_keys_needs_no_consent),
 	    cmocka_unit_test(a_rescue_says_how_to_steer_the_sentinels),
 	    cmocka_unit_test(a_resync_from_a_master_that_restarted_empty_needs_consent),
+	    cmocka_unit_test(a_master_with_preload_file_does_not_restart_as_the_master),
 	    cmocka_unit_test(an_aof_enabled_at_run_time_is_not_expected_to_load),
 	    cmocka_unit_test(the_offset_of_a_redis_8_aof_keeps_its_lineage),
 	    cmocka_unit_test(the_operator_chooses_between_diverged_copies),

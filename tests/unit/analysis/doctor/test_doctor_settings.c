@@ -292,6 +292,22 @@ static void master_without_persistence_is_reported(void **state)
 	world_end(&w);
 }
 
+static void preload_file_is_reported_unless_it_names_the_current_file(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	apply_master_info(&w, 5000, "aof_enabled:1\r\naof_current_size:900\r\n");
+	apply_array_reply(&w, 21001, ASK_COMPARED_SETTINGS,
+			  "dir,/d,appenddirname,a,appendfilename,b,preload-file,");
+	assert_no_finding(&w, "preload-file");
+	apply_array_reply(&w, 21001, ASK_COMPARED_SETTINGS, "preload-file,aof:/old/a/b.manifest");
+	assert_finding(&w, "preload-file", "a restart loads that backup");
+	apply_array_reply(&w, 21001, ASK_COMPARED_SETTINGS, "preload-file,aof:/d/a/b.manifest");
+	assert_no_finding(&w, "preload-file");
+	world_end(&w);
+}
+
 static void a_rule_states_its_threshold_as_its_finding_does(void **state)
 {
 	struct world w = listed_world();
@@ -465,6 +481,7 @@ int main(void)
 	    cmocka_unit_test(writable_replica_is_reported),
 	    cmocka_unit_test(too_high_min_replicas_is_reported),
 	    cmocka_unit_test(master_without_persistence_is_reported),
+	    cmocka_unit_test(preload_file_is_reported_unless_it_names_the_current_file),
 	    cmocka_unit_test(a_rule_states_its_threshold_as_its_finding_does),
 	    cmocka_unit_test(wrong_eviction_policy_and_fragmentation_are_reported),
 	    cmocka_unit_test(enabled_huge_pages_are_reported),

@@ -381,6 +381,20 @@ static void restart_cost_depends_on_persistence_and_backlog(void **state)
 	world_end(&w);
 }
 
+static void a_restart_with_preload_file_loses_the_aof(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	reply_info(&w, 21001, 0, "8.12.2", 0, DATA "aof_enabled:1\r\n");
+	assert_has(restart_of(&w, 21001, false), "|.");
+	apply_array_reply(&w, 21001, ASK_SETTINGS, "preload-file,rdb:/backup/dump.rdb");
+	assert_has(restart_of(&w, 21001, false),
+		   "|a start with preload-file replaces its 5.0k keys");
+	assert_has(restart_of(&w, 21001, true), "it loads the backup in preload-file|.");
+	world_end(&w);
+}
+
 static void reply_settings(struct world *w, int port, const char *settings, const char *users)
 {
 	apply_array_reply(w, port, ASK_SETTINGS, settings);
@@ -495,6 +509,7 @@ int main(void)
 	    cmocka_unit_test(skipped_commands_are_reported_until_full_resync),
 	    cmocka_unit_test(cluster_bus_secret_is_redacted),
 	    cmocka_unit_test(restart_cost_depends_on_persistence_and_backlog),
+	    cmocka_unit_test(a_restart_with_preload_file_loses_the_aof),
 	    cmocka_unit_test(settings_lost_in_restart_are_reported),
 	    cmocka_unit_test(databases_setting_is_ignored_in_cluster),
 	    cmocka_unit_test(unsaved_config_and_acl_changes_are_reported),
