@@ -34,7 +34,9 @@ struct failover_action {
 	bool opened_in_stall;
 	struct failover_effect effect;
 	int64_t linked_ms, node_timeout_ms; /* as a cluster's candidate reports them; 0: unknown */
-	int64_t risk_bytes;                 /* not replicated at the last poll */
+	int64_t
+	    rival_won_ms;   /* at the latest, by its master's oldest replication link; 0: unknown */
+	int64_t risk_bytes; /* not replicated at the last poll */
 
 	/* After the confirmation. */
 	bool unconsented;    /* the cluster has failed over by itself, without the old master */

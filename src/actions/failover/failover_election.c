@@ -13,11 +13,12 @@
  * seconds after a switchover, voters may also still see the old master as a master ("it is a master
  * node").
  *
- * No server field has the time of the last election, so the age of the replication link is used.
- * Whether the replica won or lost, its current link was created after the election. There is no
- * wait if the counters show that the replica has requested no vote since its start, that it cannot
- * have lost to a rival, and that nobody has tried to replace its master, and if that master and most
- * voters list it as a replica. */
+ * No server field has the time of the last election, so the age of a replication link is used. A
+ * winner's current link was created after its election. A loser's link keeps its age through a
+ * partial resync, so the winner's oldest link dates that election. There is no wait if the counters
+ * show that the replica has requested no vote since its start, that it cannot have lost to a rival
+ * and that nobody has tried to replace its master, and if that master and most voters list it as a
+ * replica. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -76,18 +77,46 @@ static bool may_have_to_wait(const struct action *a, const struct model *m, cons
 	return n && a->failover.mode->id != FAILOVER_TAKEOVER && election_cooldown_ms(m, n, 1) > 0;
 }
 
+/* Besides the winner, a lost election involves a failed master, which is down or has rejoined. */
+static bool has_third_server(const struct model *m, const struct node *n)
+{
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		if (other != n && other->id != n->upstream_id &&
+		    (other->group_id == n->group_id || !node_answers(other)))
+			return true;
+	return false;
+}
+
+/* Valkey 8.0 resets the timer when a replica changes its master (clusterSetPrimary). */
+static bool may_have_lost_to_rival(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+	bool saw_failure = n->cluster_info.fails_sent > 0 || n->cluster_info.fails_received > 0;
+
+	if (!saw_failure || is_valkey_from(n, 8, 0) || !master || !node_answers(master))
+		return false;
+	return master->cluster_info.votes_received > 0 && has_third_server(m, n);
+}
+
 size_t failover_election_questions(const struct action *a, const struct model *m)
 {
-	if (!may_have_to_wait(a, m, model_node(m, a->candidate_id)))
+	const struct node *n = model_node(m, a->candidate_id);
+
+	if (!may_have_to_wait(a, m, n))
 		return 0;
-	return a->failover.linked_ms != 0 ? 2 : 1;
+	if (a->failover.linked_ms == 0)
+		return 1;
+	return may_have_lost_to_rival(m, n) ? 3 : 2;
 }
 
 bool failover_election_ask(const struct action *a, size_t question, struct action_command *out)
 {
 	if (question == 0)
 		return ACTION_COMMAND(out, a->target_ids[0], "CLIENT", "LIST", "TYPE", "master");
-	return ACTION_COMMAND(out, a->target_ids[0], "CONFIG", "GET", "cluster-node-timeout");
+	if (question == 1)
+		return ACTION_COMMAND(out, a->target_ids[0], "CONFIG", "GET",
+				      "cluster-node-timeout");
+	return ACTION_COMMAND(out, a->master_id, "CLIENT", "LIST", "TYPE", "replica");
 }
 
 /* Parses the number that follows `prefix` in `text`. Returns false if there is none. */
@@ -104,6 +133,9 @@ static bool parse_number_after(const char *text, const char *prefix, int64_t *ou
 bool failover_election_on_reply(struct action *a, const struct action_reply *reply, int64_t now_ms)
 {
 	bool is_link = strncmp(a->may.command, "CLIENT LIST", strlen("CLIENT LIST")) == 0;
+	/* The oldest client is listed first. */
+	int64_t *link_ms =
+	    a->may.node_id == a->master_id ? &a->failover.rival_won_ms : &a->failover.linked_ms;
 	int64_t value;
 
 	if (!is_link && strncmp(a->may.command, "CONFIG GET", strlen("CONFIG GET")) != 0)
@@ -111,7 +143,7 @@ bool failover_election_on_reply(struct action *a, const struct action_reply *rep
 	if (reply->answer != ANSWER_OK)
 		return true;
 	if (is_link && parse_number_after(reply->text, " age=", &value))
-		a->failover.linked_ms = now_ms - value * 1000;
+		*link_ms = now_ms - value * 1000;
 	else if (!is_link && parse_number_after(reply->text, "cluster-node-timeout ", &value))
 		a->failover.node_timeout_ms = value;
 	return true;
@@ -156,33 +188,6 @@ static bool never_requested_votes(const struct node *n, int64_t linked_ms)
 
 	return n->cluster_info_at_ms > linked_ms - LINK_AGE_ERROR_MS && has_all_bus_counters(n) &&
 	       f->votes_requested <= 0 && f->votes_received <= 0;
-}
-
-/* Besides the winner, a lost election involves a failed master, which is down or has rejoined. */
-static bool has_third_server(const struct model *m, const struct node *n)
-{
-	FOR_EACH_NODE(other, m, n->deployment_id)
-		if (other != n && other->id != n->upstream_id &&
-		    (other->group_id == n->group_id || !node_answers(other)))
-			return true;
-	return false;
-}
-
-/* Valkey 8.0 resets the timer when a replica changes its master (clusterSetPrimary). */
-static bool may_have_lost_to_rival(const struct model *m, const struct node *n)
-{
-	const struct cluster_info_facts *f = &n->cluster_info;
-	bool saw_failure = f->fails_sent > 0 || f->fails_received > 0;
-
-	return saw_failure && !is_valkey_from(n, 8, 0) && has_third_server(m, n);
-}
-
-/* A replica's turn may have been due after the winner's, and so after its own new link. */
-static int64_t last_turn_ms(const struct model *m, const struct node *n, int64_t linked_ms)
-{
-	const struct group *g = model_group(m, n->group_id);
-
-	return linked_ms + (g ? (int64_t)g->member_count : 0) * RANK_DELAY_MS;
 }
 
 /* A voter that has missed a demotion lists the old master as a master without slots. */
@@ -237,8 +242,6 @@ static int64_t electable_ms(const struct model *m, const struct node *n, int64_t
 	int64_t seen_ms = promoted_ms(m, n), known_ms = 0, voters_ms = 0;
 	bool is_first_link = linked_from_start(m, n, linked_ms);
 
-	if (!is_first_link && may_have_lost_to_rival(m, n))
-		return last_turn_ms(m, n, linked_ms) + election_cooldown_ms(m, n, timeout_ms);
 	if (!is_first_link && !never_requested_votes(n, linked_ms))
 		return (seen_ms != 0 && seen_ms < linked_ms ? seen_ms : linked_ms) +
 		       election_cooldown_ms(m, n, timeout_ms);
@@ -254,6 +257,22 @@ static int64_t electable_ms(const struct model *m, const struct node *n, int64_t
 	return known_ms > voters_ms ? known_ms : voters_ms;
 }
 
+/* Returns when the timer of an election that n may have lost runs out, or 0. */
+static int64_t after_defeat_ms(const struct action *a, const struct model *m, const struct node *n,
+			       int64_t timeout_ms)
+{
+	const struct group *g = model_group(m, n->group_id);
+	int64_t won_ms = a->failover.rival_won_ms, linked_ms = a->failover.linked_ms;
+	bool joined_later =
+	    linked_from_start(m, n, linked_ms) && linked_ms >= won_ms - LINK_AGE_ERROR_MS;
+
+	if (!g || won_ms == 0 || joined_later)
+		return 0;
+	/* Its own turn may have been due after the winner's. */
+	return won_ms + (int64_t)g->member_count * RANK_DELAY_MS +
+	       election_cooldown_ms(m, n, timeout_ms);
+}
+
 void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->candidate_id);
@@ -265,7 +284,8 @@ void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	if (timeout_ms == 0)
 		timeout_ms = server_config_of(n, CONFIG_NODE_TIMEOUT, NULL);
-	a->held_until_ms = electable_ms(m, n, a->failover.linked_ms, timeout_ms);
+	a->held_until_ms = max_i64(electable_ms(m, n, a->failover.linked_ms, timeout_ms),
+				   after_defeat_ms(a, m, n, timeout_ms));
 	if (a->held_until_ms > now_ms)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits",
 			       "%s, then the command is sent: %s may have been in an election "

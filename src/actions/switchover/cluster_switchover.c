@@ -122,8 +122,9 @@ static bool cluster_switchover_permission_replied(struct action *a,
 {
 	bool is_client_check = a->may.node_id == a->master_id &&
 			       strncmp(a->may.command, "CLIENT ", strlen("CLIENT ")) == 0;
+	bool asks_for_links = strcmp(a->may.command, "CLIENT LIST TYPE replica") == 0;
 
-	if (!is_client_check)
+	if (!is_client_check || asks_for_links)
 		return false;
 	if (reply->answer != ANSWER_REFUSED)
 		return true;

@@ -56,8 +56,9 @@ static struct world elected_world(void)
 	return w;
 }
 
-/* Opens the failover dialog for replica 7004, whose replication link is `seconds` old. */
-static struct action *open_with_link_age(const struct world *w, int seconds)
+/* Opens the failover dialog for replica 7004, whose replication link is `seconds` old. The
+ * master's oldest link is at_master_s old, or must not be requested if that is negative. */
+static struct action *open_with_link_ages(const struct world *w, int seconds, int at_master_s)
 {
 	struct action *a = open_on(w, &action_failover, 7004);
 	char client[200];
@@ -67,8 +68,16 @@ static struct action *open_with_link_age(const struct world *w, int seconds)
 	expect_request(w, a, "CLIENT LIST TYPE master", ANSWER_OK, client);
 	expect_request(w, a, "CONFIG GET cluster-node-timeout", ANSWER_OK,
 		       "cluster-node-timeout 5000");
+	snprintf(client, sizeof(client), CLIENT, at_master_s);
+	if (at_master_s >= 0)
+		expect_request(w, a, "CLIENT LIST TYPE replica", ANSWER_OK, client);
 	expect_no_election_request(w, a);
 	return a;
+}
+
+static struct action *open_with_link_age(const struct world *w, int seconds)
+{
+	return open_with_link_ages(w, seconds, -1);
 }
 
 static void failover_waits_for_election_cooldown(void **state)
@@ -223,48 +232,64 @@ static void add_third_member(struct world *w)
 	info_replica_as(w, id_at(w, 7005), "cluster", 7005, HOST, 7001, 100, INFO_LINKED);
 }
 
-/* Its timer was set when it learnt of the failure, although it requested no vote. */
-static void replica_that_may_have_lost_to_a_rival_has_the_cooldown(void **state)
+/* Master 7001 has won an election, and its replica 7004 has heard of a failure. */
+static struct world defeated_world(void)
 {
 	struct world w = cluster_world();
 
-	(void)state;
+	set_counters_at(&w, 7001, (struct cluster_info_facts){.votes_received = 2});
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "uptime_in_seconds:9000\r\n");
 	set_counters(&w, (struct cluster_info_facts){.fails_received = 1});
-	expect_wait(&w, 12, NULL);
+	return w;
+}
+
+/* The replica's own link has kept its age through a partial resync. */
+static void expect_wait_after_defeat(struct world *w, int seconds, const char *text)
+{
+	struct action *a = open_with_link_ages(w, 3600, seconds);
+
+	assert_int_equal(has_line(a, "waits", text ? text : ""), text != NULL);
+	action_free(a);
+}
+
+/* Its timer was set when it learnt of the failure, although it requested no vote. */
+static void replica_that_may_have_lost_to_a_rival_has_the_cooldown(void **state)
+{
+	struct world w = defeated_world();
+
+	(void)state;
+	expect_wait(&w, 3600, NULL);
 	add_third_member(&w);
-	expect_wait(&w, 12, "11 s, then");
-	expect_wait(&w, 23, NULL);
-	set_counters(&w, (struct cluster_info_facts){.fails_sent = 1});
-	expect_wait(&w, 12, "11 s, then");
+	expect_wait_after_defeat(&w, 12, "11 s, then");
+	expect_wait_after_defeat(&w, 23, NULL);
+	set_counters(&w, (struct cluster_info_facts){.fails_sent = 1, .votes_requested = 5});
+	expect_wait_after_defeat(&w, 12, "11 s, then");
 	set_counters(&w, (struct cluster_info_facts){0});
-	expect_wait(&w, 12, NULL);
+	expect_wait(&w, 3600, NULL);
 	world_end(&w);
 }
 
 static void a_master_that_is_still_down_may_have_had_two_replicas(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = defeated_world();
 
 	(void)state;
-	set_counters(&w, (struct cluster_info_facts){.fails_received = 1});
 	link_refused(&w, 7005);
-	expect_wait(&w, 12, "10 s, then");
+	expect_wait_after_defeat(&w, 12, "10 s, then");
 	world_end(&w);
 }
 
-static void an_earlier_victory_does_not_date_a_lost_election(void **state)
+static void replica_that_started_after_the_election_has_not_lost_it(void **state)
 {
-	struct world w = cluster_world();
-	struct failover_record *f = failover_open(w.m, group_get(w.m, node_at(&w, 7001)->group_id),
-						  id_at(&w, 7001), CAUSE_MANUAL);
+	struct world w = defeated_world();
 
 	(void)state;
-	f->new_master_id = id_at(&w, 7004);
-	f->step_ms[STEP_ROLE_MASTER] = w.now - 40000;
-	f->over = true;
 	add_third_member(&w);
-	set_counters(&w, (struct cluster_info_facts){.votes_requested = 5, .fails_received = 1});
-	expect_wait(&w, 12, "11 s, then");
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100,
+			INFO_LINKED "uptime_in_seconds:9\r\n");
+	struct action *a = open_with_link_ages(&w, 8, 12);
+	assert_false(has_line(a, "waits", ""));
+	action_free(a);
 	world_end(&w);
 }
 
@@ -383,13 +408,12 @@ static void valkey_8_0_has_half_the_cooldown(void **state)
 
 static void valkey_8_0_forgets_a_lost_election(void **state)
 {
-	struct world w = cluster_world();
+	struct world w = defeated_world();
 
 	(void)state;
 	runs_valkey(&w, "8.0.1");
 	add_third_member(&w);
-	set_counters(&w, (struct cluster_info_facts){.fails_received = 1});
-	expect_wait(&w, 8, NULL);
+	expect_wait(&w, 3600, NULL);
 	world_end(&w);
 }
 
@@ -458,7 +482,7 @@ int main(void)
 	    cmocka_unit_test(new_replica_waits_until_its_master_knows_its_role),
 	    cmocka_unit_test(replica_that_may_have_lost_to_a_rival_has_the_cooldown),
 	    cmocka_unit_test(a_master_that_is_still_down_may_have_had_two_replicas),
-	    cmocka_unit_test(an_earlier_victory_does_not_date_a_lost_election),
+	    cmocka_unit_test(replica_that_started_after_the_election_has_not_lost_it),
 	    cmocka_unit_test(valkey_8_0_forgets_a_lost_election),
 	    cmocka_unit_test(valkey_9_needs_a_counted_meet),
 	    cmocka_unit_test(restarted_replica_causes_no_delay),
