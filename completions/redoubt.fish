@@ -62,7 +62,7 @@ complete -c redoubt -l serve -d 'run without a screen, and serve http://ADDRESS:
 complete -c redoubt -l format -x -a 'text json svg prometheus' -d 'output of --once, --events, --switchover, --drain, --roll, --ok-to-stop, --wait-ready, --lost-writes and --give-back: text or json; of --once also prometheus; of --dump: text or svg; default text'
 complete -c redoubt -l log -r -F -d 'append events and operator actions to FILE'
 complete -c redoubt -l record -r -F -d 'record everything redoubt sees to FILE for --replay; an earlier recording is kept as FILE.TIME'
-complete -c redoubt -l record-max -x -d 'keep only the newest SIZE of the recording: bytes, or with K, M or G'
+complete -c redoubt -l record-max -x -d 'keep only the newest SIZE of FILE and its earlier recordings: bytes, or with K, M or G'
 complete -c redoubt -l no-history -d 'do not keep a history of this session'
 complete -c redoubt -l keep-writes -d 'at every failover, read the replication streams to keep the old master\'s writes; servers count that as a replica'
 complete -c redoubt -l no-keep-writes -d 'never read a replication stream to keep writes, even after a confirmation; overrides --keep-writes'

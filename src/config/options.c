@@ -347,7 +347,7 @@ static const struct option_info options[] = {
 	{ 0, "record", OPTION_TEXT, "FILE", false, AT(record_file), 0, 0, NULL,
 	  "record everything redoubt sees to FILE for --replay; an earlier recording is kept as FILE.TIME" },
 	{ 0, "record-max", OPTION_SPECIAL, "SIZE", false, 0, 0, 0, set_record_max,
-	  "keep only the newest SIZE of the recording: bytes, or with K, M or G" },
+	  "keep only the newest SIZE of FILE and its earlier recordings: bytes, or with K, M or G" },
 	{ 0, "no-history", OPTION_FLAG, NULL, false, AT(no_history), 0, 0, NULL,
 	  "do not keep a history of this session" },
 	{ 0, "keep-writes", OPTION_FLAG, NULL, false, AT(always_keep_writes), 0, 0, NULL,
