@@ -10,6 +10,7 @@
 #include "app/action/app_advice.h"
 #include "app/action/detached_demotions.h"
 #include "app/action/role_store.h"
+#include "app/history/family_store.h"
 #include "app/alert/ack_store.h"
 #include "app/app.h"
 #include "base/clock.h"
@@ -63,8 +64,10 @@ static unsigned app_sink(const struct observation *obs, void *owner)
 		inventory_watch_nodes_changed(app);
 		name_lookups_nodes_changed(app->name_lookups);
 	}
-	if (obs->question == ASK_INFO)
+	if (obs->question == ASK_INFO) {
 		role_store_sync(app->role_store, obs->node_id);
+		family_store_sync(app->family_store, obs->node_id);
+	}
 	app_actions_end_pause(app, model_node(app->model, obs->node_id));
 	/* Numbers alone decide no action, but for those that are asked for one. */
 	if ((topics & ~(unsigned)TOPIC_VALUES) || obs->question == ASK_ROLE ||
@@ -169,6 +172,7 @@ static void tick_world(struct app *app)
 	detached_demotions_tick(app->detached_demotions);
 	ack_store_tick(app->ack_store);
 	role_store_tick(app->role_store);
+	family_store_tick(app->family_store);
 	app_rolls_tick(app);
 	write_store_tick(app->write_store);
 	give_back_tick(app);
@@ -372,6 +376,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	app->name_lookups = name_lookups_new(app);
 	app->journals = journal_scan_new(app);
 	app->role_store = role_store_new(app);
+	app->family_store = family_store_new(app);
 	if (o->mode == RUN_SCREEN && !app->demo)
 		app->detached_demotions = detached_demotions_new(app->loop);
 	if (o->log_file != NULL && !open_log(app, o->log_file))
@@ -415,6 +420,8 @@ static void app_stop(struct app *app)
 	ack_store_free(app->ack_store);
 	role_store_free(app->role_store);
 	app->role_store = NULL;
+	family_store_free(app->family_store);
+	app->family_store = NULL;
 	app_rolls_free(app);
 	inventory_watch_stop(app);
 	app_pump_events(app, true);

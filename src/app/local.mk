@@ -55,6 +55,7 @@ libapp_a_SOURCES += \
 
 libapp_a_SOURCES += \
 	src/app/history/app_recordings.c src/app/history/app_recordings.h \
+	src/app/history/family_store.c src/app/history/family_store.h \
 	src/app/history/history_files.c src/app/history/history_files.h \
 	src/app/history/history_load.c src/app/history/history_load.h \
 	src/app/history/history_sampling.c src/app/history/history_sampling.h \

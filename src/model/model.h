@@ -280,6 +280,7 @@ struct node {
 	uint32_t successor_id;   /* a plain set's master that went on with this one's data; 0 none is known */
 	uint32_t replaced_by;    /* the server that was promoted in its place before this one's first reply; 0: none */
 	int64_t replaced_ms;     /* when that was noted */
+	int64_t family;          /* model/replication/shared_history.h; 0: none is known */
 	uint32_t history_peer_id; /* model/replication/shared_history.h; 0: none was found */
 	uint32_t leads_to;       /* another member, whose server answers at this address; 0: as it should be */
 	uint32_t listed_by;      /* the master whose INFO listed it last, 0 none */

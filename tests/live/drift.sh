@@ -1,5 +1,5 @@
 #!/bin/bash
-# Modules, settings and ACL rules that differ between a master and its replica.
+# Modules, settings and ACL rules that differ between a master and its replica, and their parting.
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -79,4 +79,22 @@ kill_node "$REPLICA"
 restart_node "$REPLICA" --rename-command REPLICAOF hidden
 wait_check 30 "a renamed command is a doubt" once_holds \
 	'any(.masters[].readiness.reasons[]; contains("has no command REPLICAOF"))' "$TARGET"
+
+# A promoted replica and its master drop their common replication id.
+kill_node "$REPLICA"
+restart_node "$REPLICA"
+wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
+printf '%s\n' '[deployment one]' "targets = $TARGET 127.0.0.1:$REPLICA" "pass-file = $PASS_FILE" >"$WORK/conf"
+"$REDOUBT" -c "$WORK/conf" --once >/dev/null
+cli "$REPLICA" replicaof no one >/dev/null
+for port in "$MASTER" "$REPLICA"; do
+	cli "$port" config set repl-backlog-ttl 1 >/dev/null
+	wait_equal 30 "the backlog is freed" 0 info_field "$port" replication repl_backlog_active
+done
+second_masters() {
+	"$REDOUBT" -c "$WORK/conf" --once "$@" | grep -c 'are both masters'
+}
+equal "two masters stay related without their ids" 1 "$(second_masters --record "$WORK/masters")"
+equal "also in a replay" 1 "$("$REDOUBT" --replay "$WORK/masters" --once | grep -c 'are both masters')"
+equal "but not without a history" 0 "$(second_masters --no-history)"
 finish

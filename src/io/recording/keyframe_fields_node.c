@@ -606,6 +606,7 @@ static const struct state_field fields_node[] = {
 	NODE(node, upstream_id),
 	NODE(node, successor_id),
 	NODE(node, replaced_by),
+	INT(node, family, 0, MARGIN_ALL),
 	NODE(node, history_peer_id),
 	TIME(node, replaced_ms),
 	NODE(node, leads_to),
