@@ -9,6 +9,8 @@ CONDITION = "[NX|XX|GT|LT]"
 DISTANT = f"({2 ** 46 - 1}|{2 ** 48 - 1}|253402300799000|{2 ** 62})"  # the limits of field TTLs, 9999, and beyond
 FIELDS = "FIELDS (1 $field|2 $field $field|3 $field $field $field)"
 PAIRS = "FIELDS (1 $field $value|2 $field $value $field $value)"
+MEMBERS = "MEMBERS (1 $member|2 $member $member)"
+BATCH = "[(COUNT|EXACTLY) $count (OBO|BULK)]"
 SIDE = "(LEFT|RIGHT)"
 TRIM = "(MAXLEN [=|~] $count|MINID $id|MAXLEN ~ 0 LIMIT 200|MINID ~ 5 LIMIT 200)"
 REFERENCES = "[KEEPREF|DELREF|ACKED]"
@@ -76,6 +78,8 @@ LINSERT $list (BEFORE|AFTER) $member $value
 LSET $list (0|-1|2) $value
 LREM $list (0|1|-1) $member
 LTRIM $list (0|1|5) (-1|-2|2)
+LMOVEM $list $list {SIDE} {SIDE} {BATCH}
+RPUSH $list $member ; BLMOVEM $same $list {SIDE} {SIDE} 0.01 [COUNT $count (OBO|BULK)]
 LMOVE $list $list {SIDE} {SIDE}
 RPOPLPUSH $list $list
 LMPOP 2 $list $list {SIDE} [COUNT $count]
@@ -103,6 +107,9 @@ ZMPOP 2 $zset $zset (MIN|MAX) [COUNT $count]
 ZADD $zset $number $member ; BZPOPMIN $same $zset 0.01
 ZADD $zset $number $member ; BZPOPMAX $same $zset 0.01
 ZADD $zset $number $member ; BZMPOP 0.01 2 $same $zset (MIN|MAX) [COUNT $count]
+ZMOVE $zset $zset (MIN|MAX|BYSCORE 0 $number) [COUNT $count]
+ZADD $zset $number $member ; BZMOVE $same $zset (MIN|MAX) 0.01 [COUNT $count]
+ZMOVEMEMBER $zset $zset [NX|XX] {MEMBERS}
 ZREMRANGEBYRANK $zset 0 (0|1)
 ZREMRANGEBYSCORE $zset $number +inf
 ZREMRANGEBYLEX $zset - +
@@ -133,6 +140,12 @@ HGETEX $hash ({EXPIRY}|PERSIST) {FIELDS}
 HSETEX $hash [FNX|FXX] [{EXPIRY}|{EXPIRY}|KEEPTTL] {PAIRS}
 HSETEX $hash (NX|XX) [{EXPIRY}] {PAIRS}
 HPEXPIRE $hash $ms {FIELDS} ; (RENAME $same $sibling|COPY $same $sibling REPLACE) ; HPERSIST $same {FIELDS}
+HIMPORT PREPARE fields f0 f1 ; HIMPORT SET $hash fields $number $value
+
+PHSET $paths $member [FNX|FXX] {PAIRS}
+PHMSET $paths $member {PAIRS} [$member {PAIRS}]
+PHDEL $paths $member $field
+PHPATHDEL $paths ($member|m WITHSUBPATHS)
 
 XADD $stream [NOMKSTREAM] [{TRIM}] (*|$id|9-*) $field $value
 XADD $stream (IDMP producer $member [MAXLEN 2]|DELREF MAXLEN 2) * $field $value
@@ -168,11 +181,13 @@ VREM $vectors m2 ; VADD $same VALUES 2 $count $number m2 [SETATTR {{"n":$number}
 VREM $vectors $member
 VSETATTR $vectors $member {{"n":$number}}
 
+BLESS SET $any NO-EVICT
+BLESS SET $any NO-EVICT ; BLESS CLEAR $same NO-EVICT
 PUBLISH channel $value
 """
 
 # redoubt never gives these back. Only some seeds send them.
-NEVER_GIVEN_BACK = """
+NEVER_GIVEN_BACK = f"""
 FLUSHDB [ASYNC|SYNC]
 FLUSHALL [ASYNC|SYNC]
 SWAPDB 0 (1|5)
@@ -182,6 +197,12 @@ FUNCTION FLUSH
 FUNCTION RESTORE $functions REPLACE
 RPUSH $list $member ; SORT $same (BY weight:*|ALPHA GET weight:*) STORE $list
 XADD $stream (IDMPAUTO producer|IDMP producer $number MAXLEN 0) * $field $value
+SADDEX $set [MNX|MXX] [{EXPIRY}|KEEPTTL] {MEMBERS}
+SEXPIRE $set $seconds {CONDITION} {MEMBERS}
+SPEXPIRE $set $ms {CONDITION} {MEMBERS}
+SEXPIREAT $set $at_seconds {CONDITION} {MEMBERS}
+SPEXPIREAT $set $at_ms {CONDITION} {MEMBERS}
+SADD $set m0 ; SPEXPIRE $same $ms MEMBERS 1 m0 ; SPERSIST $same MEMBERS 1 m0
 """
 NEVER_GIVEN_BACK_IN_CLUSTER = """
 EVAL $cross_slot_script 0
@@ -205,6 +226,7 @@ CREATORS = {
     "hash": "HSET $key f0 $number f1 $number $field $value",
     "stream": "XADD $key 1-1 f a ; XADD $key 2-1 f b ; XADD $key 3-1 f c ; XGROUP CREATE $key workers 0",
     "array": "ARSET $key 0 $value $value $value",
+    "paths": "PHSET $key m0 FIELDS 1 f0 $value ; PHSET $key $member FIELDS 1 $field $value",
     "vectors": "VADD $key VALUES 2 1 2 m0 ; VADD $key VALUES 2 3 1 m1",
 }
 
@@ -212,7 +234,7 @@ CREATORS = {
 def command_name(words):
     """The name that COMMAND uses."""
     name = words[0].lower()
-    return f"{name}|{words[1].lower()}" if name in ("xgroup", "function", "cluster") else name
+    return f"{name}|{words[1].lower()}" if name in ("xgroup", "function", "cluster", "bless", "himport") else name
 
 
 def template_name(template):

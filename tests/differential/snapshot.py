@@ -1,4 +1,4 @@
-"""Reads what a server will hold once the short TTLs have passed: values, key TTLs and field TTLs."""
+"""Reads what a server will hold once the short TTLs have passed: values, and the TTLs of keys, fields and members."""
 import collections
 import hashlib
 import time
@@ -15,7 +15,6 @@ local kind = redis.call('TYPE', key).ok
 local value = {}
 if kind == 'string' then value = redis.call('GET', key)
 elseif kind == 'list' then value = redis.call('LRANGE', key, 0, -1)
-elseif kind == 'set' then value = redis.call('SMEMBERS', key)
 elseif kind == 'zset' then value = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES')
 elseif kind == 'stream' then value = redis.call('XINFO', 'STREAM', key, 'FULL', 'COUNT', 0)
 elseif kind == 'array' then value = {redis.call('ARSCAN', key, 0, 100000), redis.call('ARNEXT', key)}
@@ -23,6 +22,16 @@ elseif kind == 'hash' then
     for i, field in ipairs(redis.call('HKEYS', key)) do
         local expiry = redis.pcall('HPEXPIRETIME', key, 'FIELDS', 1, field)
         value[i] = {field, redis.call('HGET', key, field), expiry[1] or -1}
+    end
+elseif kind == 'set' then
+    for i, member in ipairs(redis.call('SMEMBERS', key)) do
+        local expiry = redis.pcall('SPEXPIRETIME', key, 'MEMBERS', 1, member)
+        value[i] = {member, expiry[1] or -1}
+    end
+elseif kind == 'pathhash' then
+    for i, path in ipairs(redis.call('PHPATHSCAN', key, 0, 'COUNT', 1000)[2]) do
+        local fields = redis.call('PHGETALL', key, path)
+        for j = 1, #fields, 2 do value[#value + 1] = {path, fields[j], fields[j + 1]} end
     end
 elseif kind == 'vectorset' then
     for i, member in ipairs(redis.call('VRANDMEMBER', key, 1000)) do
@@ -59,11 +68,12 @@ def parse(reply):
     if isinstance(reply, ErrorReply):
         raise ServerError(reply)
     kind, expires_at, value = reply
-    if kind == "hash":
-        value = [field for field in value if not is_short(field[2])]
-    if kind == "none" or is_short(expires_at) or (kind == "hash" and not value):
+    has_parts = kind in ("hash", "set")
+    if has_parts:
+        value = [part for part in value if not is_short(part[-1])]
+    if kind == "none" or is_short(expires_at) or (has_parts and not value):
         return None
-    if kind in ("hash", "set", "vectorset"):
+    if kind in ("hash", "set", "pathhash", "vectorset"):
         value = sorted(value)
     elif kind == "stream":
         value = replicated_part(as_fields(value))

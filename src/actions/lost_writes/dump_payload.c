@@ -3,6 +3,7 @@
 /* Value types from the server's rdb.h. Type 22 is Valkey's hash with field expiry. Redis used 22
  * and 23 only in release candidates. */
 enum { TYPE_VALKEY_HASH = 22, TYPE_REDIS_HASH = 24, TYPE_REDIS_LISTPACK = 25 };
+enum { TYPE_EXPIRING_LISTPACK_SET = 34, TYPE_EXPIRING_SET = 35 };
 enum { FIRST_VALKEY_VERSION = 80, FOOTER_BYTES = 10 }; /* footer: RDB version and checksum */
 enum { ENCODED_LZF = 3 };
 
@@ -73,6 +74,12 @@ static int64_t read_valkey_hash(struct cursor *c)
 		first = expiry < first ? expiry : first;
 	}
 	return c->is_broken || c->at != c->end ? 0 : (int64_t)first;
+}
+
+bool dump_has_member_expiry(const struct command_arg *payload)
+{
+	return payload->len > 0 && (payload->data[0] == TYPE_EXPIRING_LISTPACK_SET ||
+				    payload->data[0] == TYPE_EXPIRING_SET);
 }
 
 int64_t dump_first_field_expiry(const struct command_arg *payload)

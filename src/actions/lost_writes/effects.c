@@ -87,6 +87,7 @@ static void read_restore(struct effects *e, const struct buffered_write *w)
 		e->time_at = 0;
 	e->restored_ms = w->argc > 3 ? dump_first_field_expiry(&w->argv[3]) : INT64_MAX;
 	e->restores_fields = e->restored_ms != INT64_MAX;
+	e->is_malformed |= w->argc > 3 && dump_has_member_expiry(&w->argv[3]);
 }
 
 static int64_t leading_number(const struct command_arg *arg)
@@ -165,6 +166,12 @@ static void read_growth(struct effects *e, const struct buffered_write *w)
 {
 	(void)w;
 	e->grows_string = true;
+}
+
+static void read_attribute(struct effects *e, const struct buffered_write *w)
+{
+	(void)w;
+	e->ignores_type = true;
 }
 
 /* --- hash fields ------------------------------------------------------------------------------ */
@@ -275,6 +282,7 @@ static const struct {
     COMMAND("XADD", EFFECT_KEEPS, FIELDS_NONE, read_xadd),
     COMMAND("XTRIM", EFFECT_KEEPS, FIELDS_NONE, read_xtrim),
     COMMAND("PFADD", EFFECT_KEEPS, FIELDS_NONE, NULL),
+    COMMAND("BLESS", EFFECT_KEEPS, FIELDS_NONE, read_attribute),
     COMMAND("HSET", EFFECT_KEEPS, FIELDS_REPLACE, read_pairs),
     COMMAND("HMSET", EFFECT_KEEPS, FIELDS_REPLACE, read_pairs),
     COMMAND("HSETEX", EFFECT_KEEPS, FIELDS_REPLACE, read_hsetex),
@@ -296,6 +304,11 @@ static const struct {
     COMMAND("HEXPIREAT", EFFECT_OTHER, FIELDS_NONE, read_unexpected),
     COMMAND("HPEXPIRE", EFFECT_OTHER, FIELDS_NONE, read_unexpected),
     COMMAND("HGETEX", EFFECT_OTHER, FIELDS_NONE, read_unexpected),
+    /* The expiry of set members (Redis 8.12) is not deferred. Repeating one that has passed would
+     * delete a member that a later write has kept. */
+    COMMAND("SADDEX", EFFECT_OTHER, FIELDS_NONE, read_unexpected),
+    COMMAND("SPEXPIREAT", EFFECT_OTHER, FIELDS_NONE, read_unexpected),
+    COMMAND("SPERSIST", EFFECT_OTHER, FIELDS_NONE, read_unexpected),
 };
 
 struct effects effects_of(const struct buffered_write *w)

@@ -40,6 +40,7 @@ struct effects {
 	bool is_conditional;
 	/* The write can grow a string, and fails if the result exceeds proto-max-bulk-len. */
 	bool grows_string;
+	bool ignores_type;    /* the write succeeds on any type, and leaves the value alone */
 	bool restores_fields; /* the write is a RESTORE of a hash with expiring fields */
 	int64_t restored_ms;  /* earliest expiry time of a restored hash field; 0: unknown */
 	/* For XADD, the argv indexes of the IDMP option and of the entry id. 0: no IDMP option. */
@@ -49,7 +50,7 @@ struct effects {
 	/* Only a replica accepts the write; no client command has the same effect. */
 	bool is_for_replicas;
 	bool is_void;      /* the write changed nothing, and must not be repeated */
-	bool is_malformed; /* the write's expiry time could not be parsed */
+	bool is_malformed; /* the write's expiry cannot be parsed or deferred */
 };
 
 struct effects effects_of(const struct buffered_write *w);

@@ -93,7 +93,8 @@ static void simulate_key(struct rewrite *r, size_t rank, const struct buffered_w
 	else if (e->key == EFFECT_OTHER)
 		key->may_lack_expiry = true;
 	/* A successful non-hash command shows that the key was not a hash, or was overwritten. */
-	if (r->fields && e->fields == FIELDS_NONE && !only_expiry && !is_module_command(w))
+	if (r->fields && e->fields == FIELDS_NONE && !only_expiry && !e->ignores_type &&
+	    !is_module_command(w))
 		field_expiry_reset(r->fields, rank, content);
 }
 

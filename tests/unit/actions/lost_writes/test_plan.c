@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "model/cluster/slots.h"
+#include "actions/lost_writes/effects.h"
 #include "actions/lost_writes/plan.h"
 #include "tests/unit/helpers/stream_rules.h"
 
@@ -110,6 +111,7 @@ static const struct {
     {"XADD s IDMPAUTO p 7-0 f v|XADD t MAXLEN 0 IDMP p i 7-0 f v|XADD u 7-0 IDMPAUTO v", "",
      "s command, t command, u give-back"},
     {"PEXPIREAT a soon|INCR a", "", "a expiry"},
+    {"RESTORE a 0 #set-with-expiring-members", "", "a expiry"},
     /* An earlier give-back counts only if its marker's write count covers all writes of the key. */
     {"INCR a|INCR b", "MULTI|SET marker: 2|DEL marker:|INCR a|EXEC|INCR a", "a given, b give-back"},
     {"INCR a|INCR a", "MULTI|SET marker: 1|DEL marker:|INCR a|EXEC", "a changed"},
@@ -312,9 +314,33 @@ static void random_plans_match_naive_algorithm(void **state)
 	assert_true(given > 500 && left > 500);
 }
 
+static void expiry_of_set_members_is_never_repeated(void **state)
+{
+	static const char *const names[] = {"SADDEX", "SPEXPIREAT", "SPERSIST"};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		const struct command_arg argv[] = {{names[i], strlen(names[i])}, {"a", 1}};
+		const struct buffered_write w = {.argc = 2, .argv = argv};
+
+		assert_true(effects_of(&w).is_malformed);
+	}
+}
+
+static void bless_does_not_show_a_keys_type(void **state)
+{
+	const struct command_arg argv[] = {{"BLESS", 5}, {"SET", 3}, {"a", 1}, {"NO-EVICT", 8}};
+	const struct buffered_write w = {.argc = 4, .argv = argv};
+
+	(void)state;
+	assert_true(effects_of(&w).ignores_type);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(bless_does_not_show_a_keys_type),
+	    cmocka_unit_test(expiry_of_set_members_is_never_repeated),
 	    cmocka_unit_test(example_streams_give_expected_plans),
 	    cmocka_unit_test(incomplete_stream_prevents_give_back),
 	    cmocka_unit_test(write_to_unknown_database_excludes_keys_of_same_name),
