@@ -70,8 +70,12 @@ equal "a Sentinel that refuses its password gets no other" "$ONCE" \
 	"$(look "REDISCLI_AUTH=$DATA" REDOUBT_SENTINEL_AUTH=outdated -- "127.0.0.1:$S")"
 equal "nor after its URI's" "$ONCE" "$(look "${BOTH[@]}" -- --pass-file "$PASS_FILE" "redis://:outdated@127.0.0.1:$S")"
 equal "a data node does not get the Sentinels'" "0 up; 1 0 0 0" "$(look "${BOTH[@]}" -- "127.0.0.1:$M")"
-equal "one without RESET is not taken for a Sentinel" "$ALL" \
-	"$(look "REDISCLI_AUTH=$DATA" "REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD" -- "127.0.0.1:$R")"
+if [[ $("$REDIS_CLI" -p "$R" reset) == NOAUTH* ]]; then
+	skip "one without RESET: before a login, Valkey does not show which commands it lacks"
+else
+	equal "one without RESET is not taken for a Sentinel" "$ALL" \
+		"$(look "REDISCLI_AUTH=$DATA" "REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD" -- "127.0.0.1:$R")"
+fi
 if can_serve; then
 	timeout --foreground 2 "$REDOUBT" --serve=127.0.0.1:9000 --pass-file "$PASS_FILE" --sentinel-pass-file "$WORK/missing" \
 		"127.0.0.1:$M" "127.0.0.1:$S" >/dev/null 2>&1 </dev/null
