@@ -8,6 +8,38 @@
 /* A replica dates the loss of its link in whole seconds. */
 #define LINK_DATE_MS 2000
 
+/* Iterates over the groups whose Sentinels may name n: its own, or without one all. */
+static const struct group *next_group_for(const struct model *m, const struct node *n,
+					  size_t *cursor)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	size_t i = (*cursor)++;
+
+	if (n->group_id != 0)
+		return i == 0 ? model_group(m, n->group_id) : NULL;
+	return d && d->kind == KIND_SENTINEL && i < d->group_count ? d->groups[i] : NULL;
+}
+
+/* A lookup for each view of hundreds of groups would cost too much. */
+static bool monitors(const struct model *m, const struct sentinel_view *v, const struct node *n)
+{
+	return n->group_id != 0 ? node_is_at(m, n, &v->facts.addr)
+				: endpoint_equal(&n->addr, &v->facts.addr);
+}
+
+/* Iterates over the replicas that have reported n as their master. */
+static const struct node *next_follower(const struct model *m, const struct node *n, size_t *cursor)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *other;
+
+	while ((other = g ? group_next_member(m, g, cursor)
+			  : model_next_member(m, n->deployment_id, cursor)))
+		if (other->upstream_id == n->id && other->info_at_ms != 0)
+			return other;
+	return NULL;
+}
+
 /* --- evidence --------------------------------------------------------------------------------- */
 
 static bool has_replied(const struct node *n)
@@ -28,24 +60,27 @@ static bool entry_had_reply(const struct listed_facts *f)
 				f->role_reported_time_ms > f->last_ping_reply_ms + SAME_MOMENT_MS);
 }
 
-static bool view_had_reply(const struct model *m, const struct group *g,
-			   const struct sentinel_view *v, const struct node *n)
+static bool master_had_reply(const struct sentinel_view *v)
 {
-	const struct member_view *entry = member_view_find(v->replicas, v->replica_count, n->id);
-	const struct listed_facts master = listed_facts_of(&v->facts);
+	const struct listed_facts f = listed_facts_of(&v->facts);
 
-	if (group_named(m, g, v) == n)
-		return entry_had_reply(&master);
-	return entry && entry_had_reply(&entry->facts);
+	return entry_had_reply(&f);
 }
 
-static bool has_replied_to_sentinel(const struct model *m, const struct deployment *d,
-				    const struct node *n)
+static bool has_replied_to_sentinel(const struct model *m, const struct node *n)
 {
-	for (size_t i = 0; i < d->group_count; i++)
-		for (size_t k = 0; k < d->groups[i]->view_count; k++)
-			if (view_had_reply(m, d->groups[i], &d->groups[i]->views[k], n))
+	const struct group *g;
+
+	for (size_t cursor = 0; (g = next_group_for(m, n, &cursor));)
+		for (size_t i = 0; i < g->view_count; i++) {
+			const struct sentinel_view *v = &g->views[i];
+			const struct member_view *entry =
+			    member_view_find(v->replicas, v->replica_count, n->id);
+
+			if ((entry && entry_had_reply(&entry->facts)) ||
+			    (monitors(m, v, n) && master_had_reply(v)))
 				return true;
+		}
 	return false;
 }
 
@@ -68,15 +103,12 @@ static bool may_hold_data(const struct node *n)
 	return n->info.keys != 0 || n->info.loading == 1;
 }
 
-static bool follows(const struct node *replica, const struct node *n)
-{
-	return replica->upstream_id == n->id && replica->info_at_ms != 0;
-}
-
 static bool has_fed_replica(const struct model *m, const struct node *n)
 {
-	FOR_EACH_NODE(replica, m, n->deployment_id)
-		if (follows(replica, n) && (had_link(replica) || may_hold_data(replica)))
+	const struct node *replica;
+
+	for (size_t cursor = 0; (replica = next_follower(m, n, &cursor));)
+		if (had_link(replica) || may_hold_data(replica))
 			return true;
 	return false;
 }
@@ -97,15 +129,11 @@ static bool may_have_fed_master(const struct model *m, const struct node *n)
 
 static bool is_known_server(const struct model *m, const struct node *n)
 {
-	const struct deployment *d = model_deployment(m, n->deployment_id);
 	bool was_listed_by_master = n->lag_at_ms != 0;
 
 	if (n->is_known_server || has_replied(n) || has_id(n) || was_listed_by_master)
 		return true;
-	if (!d)
-		return false;
-	return has_replied_to_sentinel(m, d, n) || has_fed_replica(m, n) ||
-	       may_have_fed_master(m, n);
+	return has_replied_to_sentinel(m, n) || has_fed_replica(m, n) || may_have_fed_master(m, n);
 }
 
 bool node_is_mere_address(const struct model *m, const struct node *n)
@@ -124,16 +152,13 @@ void known_servers_remember(struct model *m)
 
 const struct node *node_named_as_master_by(const struct model *m, const struct node *n)
 {
-	const struct deployment *d = model_deployment(m, n->deployment_id);
+	const struct group *g;
 
-	for (size_t i = 0; d && i < d->group_count; i++)
-		FOR_EACH_ANSWERING_VIEW(v, m, d->groups[i])
-			if (group_named(m, d->groups[i], v) == n)
-				return model_node(m, v->sentinel_id);
-	FOR_EACH_NODE(replica, m, n->deployment_id)
-		if (follows(replica, n))
-			return replica;
-	return NULL;
+	for (size_t cursor = 0; (g = next_group_for(m, n, &cursor));)
+		for (size_t i = 0; i < g->view_count; i++)
+			if (monitors(m, &g->views[i], n) && group_view_answers(m, &g->views[i]))
+				return model_node(m, g->views[i].sentinel_id);
+	return next_follower(m, n, &(size_t){0});
 }
 
 const struct node *node_named_by(const struct model *m, const struct node *n)
