@@ -53,6 +53,8 @@ class PersistentStage(Stage):
     def __init__(self, program: str, kind: str, settings: str) -> None:
         self.settings = settings
         super().__init__(program, kind, 3, TIMEOUT_MS, 0)
+        for sentinel in filter(lambda server: server.is_sentinel, self.servers):
+            sentinel.call("SENTINEL SET mymaster failover-timeout 10000")  # repeats a split vote soon
 
     def data_settings(self, _host: object, _directory: object) -> str:
         return self.settings
