@@ -49,12 +49,16 @@ void old_stream_record_offset(struct old_stream *s, int64_t offset)
 static void record_date(struct old_stream *s, int64_t offset, int64_t wall_ms)
 {
 	const struct node *n = model_node(s->app->model, s->node_id);
-	struct stream_date *last = s->date_count > 0 ? &s->dates[s->date_count - 1] : NULL;
 
-	if (last && last->offset == offset)
-		last->last_wall_ms = max_i64(last->last_wall_ms, wall_ms);
-	if (!n || node_version_from(n, 7, 0) || (last && last->offset >= offset))
+	if (!n || node_version_from(n, 7, 0))
 		return;
+	if (s->date_count > 0 && s->dates[s->date_count - 1].offset >= offset) {
+		struct stream_date *last = &s->dates[s->date_count - 1];
+
+		if (last->offset == offset)
+			last->last_wall_ms = max_i64(last->last_wall_ms, wall_ms);
+		return;
+	}
 	if (s->date_count == DATES_MAX)
 		memmove(s->dates, s->dates + 1, --s->date_count * sizeof(*s->dates));
 	*MEM_APPEND(s->dates, s->date_count, s->date_room) =
