@@ -431,7 +431,7 @@ static void plain_set(void **state)
 	info_replica(&w, 21002, 21001, 5000);
 	struct readiness r = look(&w);
 	assert_int_equal(r.verdict, READY_YES);
-	assert_string_equal(r.text, "no automatic failover: candidate 127.0.0.1:21002");
+	assert_string_equal(r.text, "no automatic failover: candidate 127.0.0.1:21002; ACLs and masterauth not compared");
 	world_end(&w);
 }
 
