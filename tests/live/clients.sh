@@ -60,7 +60,7 @@ check "no other client is closed" is_connected web
 leave_sheet
 check "line 2 is well again" wait_lacks "\(MONITOR\), which"
 
-address=$(cli "$M" client list | sed -n 's/.* addr=\([^ ]*\) .* flags=S .*/\1/p')
+address=$(cli "$M" client list | sed -n 's/.* addr=\([^ ]*\) .* flags=S.*/\1/p')
 check "with the replica selected, the servers are offered" wait_for 30 "the list" line_says "disconnect $address" 'Choose a server'
 leave_sheet
 screen_keys g

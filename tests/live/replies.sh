@@ -9,7 +9,7 @@ need_redoubt
 export XDG_STATE_HOME=$WORK/state
 
 # Fields whose values are compared. Of the others, which may move, only the names are.
-STABLE='version|_id$|runid|replid|role$|port$|host$|^ip$|^name$|^os$|flags|quorum|epoch|priority|status$|policy$|^num-|^db0$'
+STABLE='version|_id$|runid|replid|role$|port$|host$|^ip$|^name$|^os$|flags|quorum|epoch|priority$|status$|policy$|^num-|^db0$'
 STABLE+='|^maxmemory$|^master0$|^config_file$|^connected_slaves$|^cluster_(state|slots|size|known)|^down-after|timeout$'
 
 fields() {

@@ -19,7 +19,7 @@ keys() {
 
 # form HOST:PORT COMMAND...: numbers, ids and addresses as what they are. Of clients the one that asks.
 form() {
-	ask "$@" | tr -d '\r' | grep -Ev ' flags=S | name=sentinel' | sed -E 's/[0-9a-f]{40}/ID/g; s/127\.[0-9.]+/HOST/g; s/[0-9]+/N/g;
+	ask "$@" | tr -d '\r' | grep -Ev ' flags=S| name=sentinel' | sed -E 's/[0-9a-f]{40}/ID/g; s/127\.[0-9.]+/HOST/g; s/[0-9]+/N/g;
 		s/( N| N-N)+$/ SLOTS/; s/HOST:N@N [a-z,]+ (ID|-) N N N/NODE/' | sort -u
 }
 
