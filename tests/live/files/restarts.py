@@ -123,7 +123,7 @@ def user_without_config_get(kind):
 
 def user_without_config():
     with Deployment("sentinel") as d:
-        advice = warnings(expect(switch_over(d, *operator(d, "+config|set")), 0))
+        advice = warnings(expect(d.run("--switchover", "mymaster", "--yes", *operator(d)), 0))
         assert "CONFIG REWRITE: NOPERM" in advice and d.nodes[0].addr in advice, advice
 
 
