@@ -61,7 +61,7 @@ for signal in TSTP TTIN; do
 	signal_child CONT "$WATCHER_PID"
 	wait_equal 30 "which resumes afterwards" 1 readers "${DATA[@]}"
 done
-wait_equal 30 "no change was missed, and the rest can go back" "a changed, b changed, c give-back, end" dry_run
+wait_equal 30 "no change was missed, and the rest can go back" "a changed, b changed, c give-back, end, warning" dry_run
 equal "no full resync was requested" "$syncs" "$(full_syncs)"
 
 free_ports 1
