@@ -243,17 +243,36 @@ static void write_summary(const struct model *m, const struct group *g, const st
 			: "master restarted without them");
 }
 
+static void append_remaining_copy(const struct model *m, const struct loss_record *r,
+				  struct data_loss *out)
+{
+	const struct node *holder = model_node(m, out->holder_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	text_append(out->text, sizeof(out->text), "; ");
+	if (holder)
+		text_append(out->text, sizeof(out->text), "%s still has %lld key%s",
+			    endpoint_format(&holder->addr, addr), (long long)holder->info.keys,
+			    holder->info.keys == 1 ? "" : "s");
+	else if (r->has_backup_loaded)
+		text_append(out->text, sizeof(out->text),
+			    "it has since loaded a backup, which may be older");
+	else
+		text_append(out->text, sizeof(out->text),
+			    out->in_dump ? "back up its dump.rdb NOW, before the next save"
+					 : "no reachable replica has them");
+}
+
 static void write_text(const struct model *m, const struct group *g, const char *age,
 		       struct data_loss *out)
 {
-	const struct node *holder = model_node(m, out->holder_id);
 	const struct loss_record counted = {.lost.keys = out->before,
 					    .keys_after = out->now,
 					    .is_restart = out->cause == LOSS_RESTART};
 	/* Older key frames have only the counts. */
 	const struct loss_record *r =
 	    g->loss.record.verdict == VERDICT_LOST ? &g->loss.record : &counted;
-	char addr[ENDPOINT_TEXT_BYTES], amount[96];
+	char amount[96];
 
 	if (out->cause == LOSS_HINT) {
 		text_format(out->summary, sizeof(out->summary),
@@ -294,18 +313,7 @@ static void write_text(const struct model *m, const struct group *g, const char 
 		    out->in_dump           ? ": with appendonly yes, dump.rdb was not loaded"
 		    : r->has_backup_loaded ? "; the loaded backup may be older"
 					   : "");
-	text_append(out->text, sizeof(out->text), "; ");
-	if (holder)
-		text_append(out->text, sizeof(out->text), "%s still has %lld key%s",
-			    endpoint_format(&holder->addr, addr), (long long)holder->info.keys,
-			    holder->info.keys == 1 ? "" : "s");
-	else if (r->has_backup_loaded)
-		text_append(out->text, sizeof(out->text),
-			    "it has since loaded a backup, which may be older");
-	else
-		text_append(out->text, sizeof(out->text),
-			    out->in_dump ? "back up its dump.rdb NOW, before the next save"
-					 : "no reachable replica has them");
+	append_remaining_copy(m, r, out);
 }
 
 const char *loss_verdict_name(enum loss_verdict verdict)
