@@ -71,6 +71,11 @@ follows_replica() {
 	[ "$(info_field "$SUB" replication master_port)" = "$NEAR" ] && linked "$SUB"
 }
 
+# From Redis 8.12 on, such a replica moves to the master by itself. It would then compete in the election.
+has_left_chain() {
+	log_of "$SUB" "I'm a sub-replica"
+}
+
 # Without its data from now on, while the cluster's own connections stay.
 cut_off() {
 	cli "$1" config set masterauth wrong >/dev/null
@@ -116,7 +121,8 @@ is_master() {
 
 form_cluster
 hang_below
-wait_for 60 "the chain" follows_replica || bail "a replica follows a replica" "$(cli "$SUB" role)"
+wait_for 60 "the chain" eval 'follows_replica || has_left_chain' || bail "a replica follows a replica" "$(cli "$SUB" role)"
+! has_left_chain || kill_node "$SUB"
 
 # --- without its link, and elected -------------------------------------------------------------------
 
@@ -124,7 +130,11 @@ wait_for 60 "the chain" follows_replica || bail "a replica follows a replica" "$
 cli "$NEAR" config set cluster-replica-validity-factor 60 >/dev/null
 cut_off "$NEAR"
 wait_equal 60 "link down for a moment: it can be elected all the same" "127.0.0.1:$NEAR" candidate_beside "$NEAR"
-wait_equal 60 "who follows a replica cannot" replica-of-replica reasons_of "$SUB"
+if has_left_chain; then
+	skip "who follows a replica cannot: these servers end such a chain"
+else
+	wait_equal 60 "who follows a replica cannot" replica-of-replica reasons_of "$SUB"
+fi
 kill_node "${M[0]}"
 check "it is elected" wait_for 120 "$NEAR takes over" is_master "$NEAR"
 check "its log says so" log_of "$NEAR" "Failover election won"
