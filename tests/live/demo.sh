@@ -239,13 +239,13 @@ says_why() {
 wait_check 60 "and says why" says_why
 screen_stop
 
-# This server claims the option for the cluster bus. Then it gets an unknown option, which it reports itself.
+# This server claims the option for the cluster bus, and keeps it if it is real. Then it gets an unknown option, which it reports itself.
 mkdir "$WORK/newer"
 cat >"$WORK/newer/redis-server" <<END
 #!/bin/sh
 case \$* in
 *--cluster-bus-port-protected-mode*) exec "$REDIS_SERVER" --port 0 ;;
-*.conf*) sed -i 's/^cluster-bus-port-protected-mode no/waived-by-the-demo secret/' "\$1" ;;
+*.conf*) sed -i 's/^cluster-bus-port-protected-mode no/$(bus_conf "cluster-enabled yes")\\nwaived-by-the-demo secret/' "\$1" ;;
 esac
 exec "$REDIS_SERVER" "\$@"
 END
