@@ -65,7 +65,7 @@ static void add_pattern(struct buf *out, const char *name)
 			shell_add_word(out, "", exact);
 		} else {
 			length = substitute_length(at);
-			buf_addch(out, strncmp(at, "\\x", 2) == 0 ? '?' : '*');
+			buf_addch(out, at[0] == '\\' && at[1] == 'x' ? '?' : '*');
 		}
 		at += length;
 	}
@@ -127,11 +127,12 @@ static void add_selection(struct buf *script, const struct paths *p)
 	buf_addstr(script, "[ ! -e \"$f\" ] || [ -e \"$k/$f\" ] || set -- \"$@\" \"$f\"; done; ");
 }
 
-/* A full disk would stop the other servers on that host. */
+/* A full disk would stop the other servers on that host. Small container images have no awk. */
 static void add_copy(struct buf *script)
 {
 	buf_addstr(script, "if [ $# != 0 ]; then n=$(du -cklLs \"$@\" | tail -1 | cut -f1); "
-			   "df -Pk \"$k\" | awk \"END{exit \\$4-$n<\\$2/10}\" || "
+			   "df -Pk \"$k\" | tail -1 | "
+			   "{ read d t u a r; [ $((a-n)) -ge $((t/10)) ]; } || "
 			   "{ echo No space: needs $((n/1024+1)) MB plus 10% of the disk; exit; }; "
 			   "cp -RLp \"$@\" \"$k\"; fi; ");
 }

@@ -161,6 +161,24 @@ static void a_tenth_of_the_disk_stays_free(void **state)
 	world_end(&w);
 }
 
+static void a_small_container_has_enough_tools(void **state)
+{
+	struct world w = server_in_base();
+
+	(void)state;
+	assert_int_equal(run("for t in sh date mkdir rm ln du tail cut cp; do "
+			     "ln -s $(command -v $t) bin; done"),
+			 0);
+	struct buf line = BUF_INIT;
+
+	buf_addstr(&line, "PATH=$PWD/bin; ");
+	kept_files_line(node_at(&w, 7001), KEEPS_RDB | KEEPS_AOF, &line);
+	assert_int_equal(run(buf_str(&line)), 0);
+	assert_int_equal(run("grep old data/kept-*/log/1.aof"), 0);
+	buf_free(&line);
+	world_end(&w);
+}
+
 static void a_link_needs_no_space(void **state)
 {
 	struct world w = server_in_base();
@@ -244,6 +262,7 @@ int main(void)
 	    WITH_FILES(a_missing_aof_fails_the_line),
 	    WITH_FILES(links_are_followed),
 	    WITH_FILES(a_tenth_of_the_disk_stays_free),
+	    WITH_FILES(a_small_container_has_enough_tools),
 	    WITH_FILES(a_link_needs_no_space),
 	    WITH_FILES(a_failed_or_interrupted_copy_leaves_nothing),
 	    WITH_FILES(another_disk_gets_copies),
