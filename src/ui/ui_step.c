@@ -400,10 +400,6 @@ static void describe_start(const struct ui *ui, const struct plan_step *step, co
 		sheet_line_add(s, HEALTH_WARNING, "first remove",
 			       "preload-file from its configuration and command line, unless that "
 			       "backup is newer than its data files");
-	if (copy_preload_hides_files(n))
-		sheet_line_add(s, HEALTH_WARNING, "first remove",
-			       "preload-file from its configuration and command line, unless that "
-			       "backup is newer than its data files");
 	step_line(ui->app->model, step, &text);
 	if (text.len > 0 && step->form != STEP_START)
 		ADD_LINE("first set", "%s in its configuration file",

@@ -227,11 +227,6 @@ const char *restart_loss_text(const struct restart_cost *c, char out[static REST
 		    "a start with preload-file replaces its %s key%s%s by that backup: remove that "
 		    "setting from its configuration, and stop it with SHUTDOWN SAVE",
 		    count, c->keys == 1 ? "" : "s", functions);
-	else if (c->store == STORE_PRELOADS)
-		FORMAT_OUT(
-		    "a start with preload-file replaces its %s key%s%s by that backup: remove that "
-		    "setting from its configuration, and stop it with SHUTDOWN SAVE",
-		    count, c->keys == 1 ? "" : "s", functions);
 	else if (c->store == STORE_UNKNOWN)
 		FORMAT_OUT("it may save nothing, and lose %s key%s%s: stop it with SHUTDOWN SAVE",
 			   count, c->keys == 1 ? "" : "s", functions);
