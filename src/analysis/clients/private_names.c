@@ -5,6 +5,8 @@
 
 #include "base/mem.h"
 #include "base/span.h"
+#include "base/text.h"
+#include "model/clients/client_list.h"
 #include "model/clients/clients.h"
 #include "model/failover/failovers.h"
 #include "model/load/load.h"
@@ -103,12 +105,22 @@ static void hide(struct private_names *h, char *text)
 	text[0] = '\0';
 }
 
+/* Verdicts tell the calls of redoubt and of Sentinels by these prefixes, so they stay. */
+static void hide_caller(struct private_names *h, char *name)
+{
+	if (text_starts_with(name, POLL_CLIENT_NAME))
+		name += strlen(POLL_CLIENT_NAME);
+	else if (text_starts_with(name, SENTINEL_CLIENT_PREFIX))
+		name += strlen(SENTINEL_CLIENT_PREFIX);
+	hide(h, name);
+}
+
 static void hide_log(struct private_names *h, const struct load_log *log)
 {
 	for (size_t i = 0; i < log->count; i++) {
 		hide(h, log->calls[i].key);
 		if (h->privacy == PRIVACY_SERVICE)
-			hide(h, log->calls[i].client);
+			hide_caller(h, log->calls[i].client);
 	}
 }
 

@@ -520,6 +520,31 @@ static void service_hides_every_name_of_a_client(void **state)
 	world_end(&s.w);
 }
 
+static bool service_blames(const char *client)
+{
+	struct stage s = stage_new();
+	struct second second = report;
+	struct string_map *numbers = NULL;
+	struct repeated_calls calls;
+
+	second.client = client;
+	run(&s, &second, 14);
+	struct private_names *hidden = private_names_hide(s.w.m, PRIVACY_SERVICE, &numbers);
+	bool is_blamed = slow_calls_find_repeated(node_at(&s.w, MASTER)->load, s.w.now, &calls);
+
+	private_names_restore(hidden);
+	world_end(&s.w);
+	return is_blamed;
+}
+
+static void service_takes_no_own_call_for_an_application(void **state)
+{
+	(void)state;
+	assert_true(service_blames("report"));
+	assert_false(service_blames("redoubt"));
+	assert_false(service_blames("sentinel-16b32c5b-cmd"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -527,6 +552,7 @@ int main(void)
 	    cmocka_unit_test(saved_model_has_no_part_of_a_key),
 	    cmocka_unit_test(service_hides_names_only_while_it_writes),
 	    cmocka_unit_test(service_hides_every_name_of_a_client),
+	    cmocka_unit_test(service_takes_no_own_call_for_an_application),
 	    cmocka_unit_test(client_of_slow_calls_is_named),
 	    cmocka_unit_test(denied_slow_log_is_not_polled_again_soon),
 	    cmocka_unit_test(slow_log_reveals_slowness_before_first_poll),
