@@ -170,6 +170,23 @@ static bool shapes_sync_buffer(const struct node *n, enum server_config c)
 	return c == channel_setting(n);
 }
 
+static bool matters_in_any_role(const struct node *n, enum server_config c)
+{
+	switch (c) {
+	case CONFIG_RESERVED:
+	case CONFIG_SUBNETS:
+		return n->info.priority_clients != FACT_UNKNOWN;
+	case CONFIG_NO_HUGE_PAGES:
+		return true;
+	case CONFIG_FULL_COVERAGE:
+	case CONFIG_MIGRATION_BARRIER:
+	case CONFIG_MIGRATION:
+		return n->info.mode == MODE_CLUSTER;
+	default:
+		return false;
+	}
+}
+
 bool server_config_matters(const struct model *m, const struct node *n, enum server_config c)
 {
 	if (n->info_at_ms == 0 || n->is_sentinel)
@@ -222,17 +239,8 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	case CONFIG_PROTECTED:
 	case CONFIG_LOOPBACK:
 		return n->link.open;
-	case CONFIG_RESERVED:
-	case CONFIG_SUBNETS:
-		return n->info.priority_clients != FACT_UNKNOWN;
-	case CONFIG_NO_HUGE_PAGES:
-		return true;
-	case CONFIG_FULL_COVERAGE:
-	case CONFIG_MIGRATION_BARRIER:
-	case CONFIG_MIGRATION:
-		return n->info.mode == MODE_CLUSTER;
 	default:
-		return is_compared(n, c);
+		return matters_in_any_role(n, c) || is_compared(n, c);
 	}
 }
 
