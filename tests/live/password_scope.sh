@@ -94,6 +94,10 @@ other_refusals() { PASSWORD=$EXPORTED cli "$OTHER" acl log | grep -c '^count$'; 
 PASSWORD=$EXPORTED cli "$OTHER" acl log reset >/dev/null
 REDISCLI_AUTH=$DATA REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD timeout 60 "$REDOUBT" -c /dev/null --once >"$WORK/out" </dev/null
 equal "the servers of a Sentinel that port 6379 does not announce get no password" 0 "$(other_refusals)"
+pause_node "$M"
+REDISCLI_AUTH=$DATA REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD timeout 60 "$REDOUBT" -c /dev/null --once >/dev/null </dev/null
+resume_node "$M"
+equal "nor while port 6379 hangs" 0 "$(other_refusals)"
 check "a script is told to name one" grep -q "name it as a target" "$WORK/out"
 screen_start 80x24 env "REDISCLI_AUTH=$EXPORTED" "REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD" "$REDOUBT" -c /dev/null --no-history
 check "the dashboard asks for them" wait_screen "Enter alone tries the password" 30
@@ -101,6 +105,11 @@ screen_keys Enter
 has_logged_in() { PASSWORD=$EXPORTED cli "$OTHER" client list | grep -q "cmd=info.* user=default" && wait_screen "failover ok" 1; }
 wait_check 30 "and sends it after one key" has_logged_in
 screen_stop
+# After a restart, the Sentinel knows the address of the local server, but not yet its run id.
+ip address add 192.0.2.1/32 dev lo
+scli "$S" sentinel monitor local 192.0.2.1 "$M" 1 >/dev/null
+REDISCLI_AUTH=$DATA REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD timeout 60 "$REDOUBT" -c /dev/null --once >/dev/null </dev/null
+equal "the servers of one that lists this host's address get the password" 1 "$(other_refusals)"
 kill_node "$S"
 start_sentinels
 refusals >/dev/null
@@ -117,6 +126,11 @@ for port in "$S" "$PEER"; do scli "$port" acl setuser default nopass >/dev/null;
 equal "the URI of a Sentinel that needs none has the data nodes' password" "$ALL" \
 	"$(look "REDISCLI_AUTH=$EXPORTED" -- "redis://:$DATA@127.0.0.1:$S")"
 equal "such a Sentinel stays the default target" "$ALL" "$(look "REDISCLI_AUTH=$DATA" --)"
+pause_node "$M"
+REDISCLI_AUTH=$DATA timeout 60 "$REDOUBT" -c /dev/null --once --format json >"$WORK/out" </dev/null
+resume_node "$M"
+equal "its servers get the password while port 6379 hangs" up \
+	"$(jq -r --arg addr "127.0.0.1:$R" '.deployments[0].nodes[] | select(.addr == $addr) | .status' "$WORK/out")"
 for port in "$S" "$PEER"; do scli "$port" --user default acl setuser default ">$DATA" >/dev/null; done
 kill_node "$M"
 REDISCLI_AUTH=$DATA timeout 60 "$REDOUBT" -c /dev/null --once >"$WORK/out" </dev/null

@@ -6,6 +6,9 @@
 #include "analysis/health/connect_advice.h"
 #include "app/app.h"
 #include "base/clock.h"
+#include "base/loopback.h"
+#include "base/number.h"
+#include "base/text.h"
 #include "io/net/link_route.h"
 #include "io/net/listens.h"
 #include "io/net/resolver.h"
@@ -22,7 +25,7 @@ struct probe {
 	size_t pending;
 	bool has_ended, needs_password;
 	char run_id[ID_BYTES]; /* of the server on port 6379 */
-	bool lists_run_id;
+	bool lists_server;
 };
 
 static void ask(struct probe *probe, struct link *l, enum question q, const char *arg)
@@ -52,13 +55,39 @@ static void read_run_id(struct probe *probe, const struct reply *info)
 	info_done(&facts);
 }
 
+/* Returns false unless that entry of a Sentinel's list has the default port. */
+static bool read_default_address(const struct reply *entry, struct endpoint *out)
+{
+	const struct reply *host = reply_value(entry, "ip"), *port = reply_value(entry, "port");
+	int64_t number;
+
+	if (!host || !host->str || !port || !port->str)
+		return false;
+	*out = server;
+	text_format(out->host, sizeof(out->host), "%s", host->str);
+	return number_parse(port->str, port->len, server.port, server.port, &number);
+}
+
+/*
+ * A server that hangs or is full tells no run id, and a Sentinel learns a new one up to 10 s late.
+ * So the address counts too. Through a port-forward, a loopback address means another host.
+ */
+static bool is_local_server(const struct probe *probe, const struct reply *entry)
+{
+	const struct reply *run_id = reply_value(entry, "runid");
+	struct endpoint addr;
+
+	if (probe->run_id[0] && run_id && reply_is(run_id, probe->run_id))
+		return true;
+	if (!read_default_address(entry, &addr))
+		return false;
+	return endpoint_is_loopback(&addr) ? !probe->run_id[0] : listens_is_own_host(addr.host);
+}
+
 static void search_list(struct probe *probe, const struct reply *list)
 {
-	for (size_t i = 0; i < list->element_count; i++) {
-		const struct reply *run_id = reply_value(list->elements[i], "runid");
-
-		probe->lists_run_id |= run_id && reply_is(run_id, probe->run_id);
-	}
+	for (size_t i = 0; i < list->element_count; i++)
+		probe->lists_server |= is_local_server(probe, list->elements[i]);
 }
 
 static void ask_for_replicas(struct probe *probe, struct link *l, const struct reply *masters)
@@ -82,9 +111,9 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		read_run_id(probe, reply);
 	else if (reply)
 		search_list(probe, reply);
-	if (reply && q == ASK_SENTINEL_MASTERS && !probe->lists_run_id)
+	if (reply && q == ASK_SENTINEL_MASTERS && !probe->lists_server)
 		ask_for_replicas(probe, l, reply);
-	probe->has_ended |= --probe->pending == 0 || probe->lists_run_id;
+	probe->has_ended |= --probe->pending == 0 || probe->lists_server;
 }
 
 static void run_probe(struct probe *probe, const struct app *app, const struct endpoint *addr,
@@ -132,9 +161,8 @@ static bool sentinel_watches_server(const struct app *app)
 	struct probe probe = {0};
 
 	run_probe(&probe, app, &server, ASK_INFO);
-	if (probe.run_id[0])
-		run_probe(&probe, app, &sentinel, ASK_SENTINEL_MASTERS);
-	return probe.lists_run_id;
+	run_probe(&probe, app, &sentinel, ASK_SENTINEL_MASTERS);
+	return probe.lists_server;
 }
 
 void default_target_add(struct app *app)

@@ -8,5 +8,7 @@
 #include "base/endpoint.h"
 
 bool listens_on(const struct endpoint *loopback);
+/* True for an address of this host, or a name that starts with its host name. Asks no DNS server. */
+bool listens_is_own_host(const char *host);
 
 #endif
