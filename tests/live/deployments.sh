@@ -71,7 +71,9 @@ for name in redis-{1..4} sentinel-{1..3}; do kill_node "$name"; done
 
 # --- a cluster in containers -------------------------------------------------------------------------
 
-compose_up "$SRC/contrib/compose/cluster.yaml" 172.30.1.1
+# The recipe is for Redis 7, which would reject the line that Redis 8.12 needs.
+sed "s/^\( *\)cluster-enabled yes/&\n\1$(bus_conf "cluster-enabled yes")/" "$SRC/contrib/compose/cluster.yaml" >"$WORK/cluster.yaml"
+compose_up "$WORK/cluster.yaml" 172.30.1.1
 wait_equal 90 "a cluster is made, and all six are seen" "ok: 6 of 6 up" sees "$CLUSTER" "$EVERYBODY"
 # All slots are served before the first replica follows anybody.
 REPLICAS='.deployments[0] | "\(.health), \([.nodes[] | select(.role == "replica")] | length)"'
