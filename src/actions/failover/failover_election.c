@@ -87,6 +87,27 @@ static bool has_third_server(const struct model *m, const struct node *n)
 	return false;
 }
 
+/* True if the counters show that every election in n's shard was a switchover. The replaced master
+ * then counts a request, and votes with all the others, which a failed master does not. */
+static bool had_only_switchovers(const struct model *m, const struct node *n)
+{
+	int64_t voters = 0, elections = 0, switchovers = 0;
+
+	FOR_EACH_NODE(voter, m, n->deployment_id)
+		voters += node_has_slots(voter);
+	FOR_EACH_MEMBER(member, m, model_group(m, n->group_id)) {
+		int64_t votes = max_i64(member->cluster_info.votes_received, 0);
+
+		if (voters == 0 || member->cluster_info_at_ms == 0 || !node_answers(member) ||
+		    votes % voters != 0)
+			return false;
+		elections += min_i64(votes / voters, REPLY_VALUE_MAX);
+		switchovers +=
+		    min_i64(max_i64(member->cluster_info.switchovers_received, 0), REPLY_VALUE_MAX);
+	}
+	return elections > 0 && elections == switchovers;
+}
+
 /* Valkey 8.0 resets the timer when a replica changes its master (clusterSetPrimary). */
 static bool may_have_lost_to_rival(const struct model *m, const struct node *n)
 {
@@ -95,7 +116,8 @@ static bool may_have_lost_to_rival(const struct model *m, const struct node *n)
 
 	if (!saw_failure || is_valkey_from(n, 8, 0) || !master || !node_answers(master))
 		return false;
-	return master->cluster_info.votes_received > 0 && has_third_server(m, n);
+	return master->cluster_info.votes_received > 0 && has_third_server(m, n) &&
+	       !had_only_switchovers(m, n);
 }
 
 size_t failover_election_questions(const struct action *a, const struct model *m)

@@ -269,6 +269,26 @@ static void replica_that_may_have_lost_to_a_rival_has_the_cooldown(void **state)
 	world_end(&w);
 }
 
+/* The failure that the replica has heard of was that of another node. */
+static void a_switchover_defeats_no_replica(void **state)
+{
+	struct world w = defeated_world();
+
+	(void)state;
+	add_third_member(&w);
+	set_counters_at(&w, 7005, (struct cluster_info_facts){.switchovers_received = 1});
+	expect_wait_after_defeat(&w, 12, "11 s, then");
+	set_counters_at(&w, 7001, (struct cluster_info_facts){.votes_received = 3});
+	expect_wait(&w, 3600, NULL);
+	/* The old master had won against the replica before. */
+	set_counters_at(
+	    &w, 7005, (struct cluster_info_facts){.switchovers_received = 1, .votes_received = 2});
+	expect_wait_after_defeat(&w, 12, "11 s, then");
+	set_counters_at(&w, 7005, (struct cluster_info_facts){0});
+	expect_wait_after_defeat(&w, 12, "11 s, then");
+	world_end(&w);
+}
+
 static void a_master_that_is_still_down_may_have_had_two_replicas(void **state)
 {
 	struct world w = defeated_world();
@@ -481,6 +501,7 @@ int main(void)
 	    cmocka_unit_test(new_replica_waits_until_most_voters_know_its_role),
 	    cmocka_unit_test(new_replica_waits_until_its_master_knows_its_role),
 	    cmocka_unit_test(replica_that_may_have_lost_to_a_rival_has_the_cooldown),
+	    cmocka_unit_test(a_switchover_defeats_no_replica),
 	    cmocka_unit_test(a_master_that_is_still_down_may_have_had_two_replicas),
 	    cmocka_unit_test(replica_that_started_after_the_election_has_not_lost_it),
 	    cmocka_unit_test(valkey_8_0_forgets_a_lost_election),
