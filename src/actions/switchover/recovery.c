@@ -361,14 +361,27 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 
 /* --- replies ---------------------------------------------------------------------------------- */
 
+static bool has_fence(const struct journal *j, size_t node)
+{
+	for (size_t i = 0; i < j->setting_count; i++)
+		if (j->settings[i].node == node && j->settings[i].key == SETTING_FENCE)
+			return true;
+	return false;
+}
+
 /*
- * True if this CONFIG REWRITE error is harmless: a missing or unwritable file cannot hold a
- * temporary value.
+ * True if this CONFIG REWRITE error does not fail the action. A missing or unwritable file cannot
+ * hold a temporary value. After a denial it can: a priority is then a warning, but a fence would
+ * stop writes.
  */
 static bool accept_rewrite_error(struct recovery *r, size_t node, const struct action_reply *reply)
 {
-	if (action_reply_denies_command(reply))
+	bool is_denied = action_reply_denies_command(reply);
+
+	if (is_denied && (r->journal->rewrite == REWRITE_REQUIRE || has_fence(r->journal, node)))
 		return false;
+	if (is_denied)
+		r->denied_files |= NODE_BIT(node);
 	if (reply->detail != DETAIL_NO_CONFIG_FILE)
 		recovery_add_remark(r, "%s cannot write its configuration file: %s",
 				    RECOVERY_ADDR(r, node), reply->text);

@@ -133,6 +133,7 @@ struct recovery {
 	uint32_t warned;        /* bit mask of the settings in result.temporary */
 	uint64_t stale_files;   /* bit mask of the nodes that still need CONFIG REWRITE */
 	uint64_t fresh_files;   /* bit mask of the nodes that need no further CONFIG REWRITE */
+	uint64_t denied_files;  /* those of them that have denied it to redoubt's user */
 	uint64_t other_masters; /* bit mask of the nodes, besides the old master, seen as master */
 	uint8_t attempts[JOURNAL_NODES_MAX]; /* number of refused commands per node */
 	char refusal[120]; /* the latest error reply to a recovery command, or "" */

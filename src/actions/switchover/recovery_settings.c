@@ -112,7 +112,8 @@ static bool restore(struct recovery *r, size_t setting, bool may_restore)
 	if (value != FACT_UNKNOWN ? !journal_is_temporary(s, value) : is_confirmed) {
 		if (!file_may_have_value(r, setting))
 			return true;
-		if (r->journal->rewrite == REWRITE_NEVER || may_be_foreign(r, s->node))
+		if (r->journal->rewrite == REWRITE_NEVER || (r->denied_files & NODE_BIT(s->node)) ||
+		    may_be_foreign(r, s->node))
 			warn_of_file(r, setting);
 		else if (!(r->fresh_files & NODE_BIT(s->node)))
 			r->stale_files |= NODE_BIT(s->node);

@@ -432,6 +432,14 @@ static bool names(const struct trial *t, const char *warning, size_t node)
 	return strstr(warning, endpoint_format(&t->j.nodes[node].addr, addr));
 }
 
+/* True if it suffices that the result names a temporary value in that file. */
+static bool may_stay_in_file(const struct trial *t, const struct journal_setting *s)
+{
+	return t->j.rewrite == REWRITE_NEVER ||
+	       (t->j.rewrite != REWRITE_REQUIRE && t->refused_percent > 0 &&
+		s->key == SETTING_PRIORITY);
+}
+
 static void check_settings(const struct trial *t)
 {
 	for (size_t i = 0; i < t->j.setting_count; i++) {
@@ -446,7 +454,7 @@ static void check_settings(const struct trial *t)
 				"complete, but a setting is left");
 			require(t,
 				server->file[s->key] == s->before ||
-				    (t->j.rewrite == REWRITE_NEVER &&
+				    (may_stay_in_file(t, s) &&
 				     names(t, t->r->result.temporary, s->node)),
 				"complete, but a file has a temporary value");
 		}

@@ -179,6 +179,33 @@ static void a_refused_rewrite_is_reported(void **state)
 	rig_end(NULL);
 }
 
+/* The Sentinel rewrites the candidate's file before its priority is restored. */
+static void switch_over_with_a_priority(const char *options, int status, const char *text)
+{
+	char arguments[200];
+
+	start(KIND_SENTINEL);
+	rig_refuse(ANY_SERVER, "CONFIG GET*", NO_PERMISSION);
+	rig_refuse(ANY_SERVER, "CONFIG REWRITE", NO_PERMISSION);
+	int delay = rig_refuse(OTHER, "CONFIG SET replica-priority 100", "BUSY running a script");
+
+	text_format(arguments, sizeof(arguments),
+		    "--switchover mymaster --to 127.0.0.1:7003 --yes %s", options);
+	p = rig_spawn(arguments);
+	rig_until_command("CLIENT UNPAUSE");
+	rig_allow(delay);
+	assert_int_equal(rig_wait(p), status);
+	assert_has(buf_str(&rig.transcript), text);
+	rig_end(NULL);
+}
+
+static void a_priority_that_stays_in_a_file_is_a_warning(void **state)
+{
+	(void)state;
+	switch_over_with_a_priority("", 0, "set \"replica-priority 100\" for");
+	switch_over_with_a_priority("--rewrite-config require", 8, "needs CONFIG REWRITE");
+}
+
 static void a_replica_that_refuses_does_not_prevent_the_rewrite(void **state)
 {
 	(void)state;
@@ -491,6 +518,7 @@ int main(void)
 	    RIG_TEST(without_config_get_a_snapshot_shows_persistence),
 	    RIG_TEST(an_outage_leaves_foreign_files_alone),
 	    RIG_TEST(a_refused_rewrite_is_reported),
+	    RIG_TEST(a_priority_that_stays_in_a_file_is_a_warning),
 	    RIG_TEST(a_replica_that_refuses_does_not_prevent_the_rewrite),
 	    RIG_TEST(a_guard_keeps_the_choice),
 	    RIG_TEST(a_switchover_needs_a_choice),
