@@ -201,11 +201,11 @@ static void check_candidate(const struct failover_situation *t, struct sheet_sum
 static void check_permission(const struct action *a, struct sheet_summary *s)
 {
 	if (a->may.state == MAY_YES)
-		summary_add_check(s, HEALTH_OK, "ACL ok");
+		summary_add_check(s, HEALTH_OK, "permitted");
 	else if (a->may.state == MAY_NO)
-		summary_add_check(s, HEALTH_CRITICAL, "ACL denied");
+		summary_add_check(s, HEALTH_CRITICAL, "not permitted");
 	else if (a->may.state != MAY_UNASKED)
-		summary_add_check(s, HEALTH_UNKNOWN, "ACL unknown");
+		summary_add_check(s, HEALTH_UNKNOWN, "permission unknown");
 }
 
 /* --- the decision --- */

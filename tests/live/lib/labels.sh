@@ -24,7 +24,7 @@ NOT_SENT='not sent'          # Enter was rejected
 WRONG_NAME='name does not match'    # because of the text that was typed
 MENU='Enter opens a dialog'
 GRACEFUL='\[graceful\]' IMMEDIATE='\[immediate\]' COORDINATED='\[COORDINATED\]' # the selected failover mode
-PERMITTED='ACL ok|permission +yes' # the permission checks have passed
+PERMITTED='[^t] permitted|permission +yes' # the permission checks have passed
 DETAILS='Ctrl-O summary'     # the dialog shows its commands and details
 SELECTED='selected by you'   # the operator chose the candidate
 RESCUE='be quick'            # the master is empty, and a replica is not
