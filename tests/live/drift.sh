@@ -69,6 +69,7 @@ switch_over() {
 equal "a switchover compares masterauth with the ACL" "9 1" "$(switch_over with-acl)"
 for port in "$MASTER" "$REPLICA"; do cli "$port" acl setuser operator '-acl|list' >/dev/null; done
 equal "or else with requirepass" "9 1" "$(switch_over without-acl)"
+check "which may be outdated, so it names the better way" grep -qF '+acl|list' "$WORK/text"
 equal "and records neither" 0 "$("$TOOL" "$WORK/without-acl" | grep -acF -e outdated-secret -e "$PASSWORD")"
 for port in "$MASTER" "$REPLICA"; do cli "$port" config set min-replicas-to-write 0 >/dev/null; done
 

@@ -496,6 +496,14 @@ const struct node *successor_refused_follower(const struct model *m, const struc
 	return first;
 }
 
+/* ACL SETUSER changes a password without changing requirepass. */
+static const char *login_cure(const struct node *n)
+{
+	return node_settings_of(n)->acl_rules
+		   ? "correct the other members' masterauth, or their user"
+		   : "correct the other members' masterauth; if it is right, grant +acl|list";
+}
+
 /* Checks min-replicas-to-write like replication.c:checkGoodReplicasStatus. INFO has a count of good
  * replicas only if that setting is enabled, even on a replica. */
 static void check_replicas(const struct model *m, const struct group *g, const struct node *n,
@@ -525,10 +533,7 @@ static void check_replicas(const struct model *m, const struct group *g, const s
 			    count);
 	if (is_known ? left < wanted : left == 0)
 		report_refused_writes(m, g, out,
-				      refused > 0
-					  ? "correct the other members' masterauth, or their user"
-					  : "start or add replicas",
-				      why);
+				      refused > 0 ? login_cure(n) : "start or add replicas", why);
 	else if (!is_known)
 		report_unknown_setting(n, out, "its min-replicas-to-write is being read", why);
 	else if (with_master && wanted > 1) /* the other replicas connect a moment later */
