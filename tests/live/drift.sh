@@ -98,4 +98,18 @@ second_masters() {
 equal "two masters stay related without their ids" 1 "$(second_masters --record "$WORK/masters")"
 equal "also in a replay" 1 "$("$REDOUBT" --replay "$WORK/masters" --once | grep -c 'are both masters')"
 equal "but not without a history" 0 "$(second_masters --no-history)"
+
+# Format 1, filled with the run ids of servers that have ended.
+FAMILIES=$HOME/.local/state/redoubt/families.json
+family_of() {
+	printf '"%s":{"family":%d,"seen_ms":%d000}' "$1" "$2" $((EPOCHSECONDS - 2 * 86400))
+}
+{
+	printf '{"format":1,"servers":{"damaged":[],'
+	for ((i = 1; i <= 10000; i++)); do family_of "ended-$i" "$i" && printf ,; done
+	family_of "$(info_field "$MASTER" server run_id)" 20000 && printf ,
+	family_of "$(info_field "$REPLICA" server run_id)" 20000 && printf '}}'
+} >"$FAMILIES"
+equal "a file of format 1 relates them" 1 "$(second_masters)"
+equal "and loses its oldest entries" "10000 ended-3" "$(jq -r '.servers | "\(length) \(keys_unsorted[0])"' "$FAMILIES")"
 finish

@@ -17,7 +17,8 @@
 
 #define FILE_NAME      "/families.json"
 #define FILE_FORMAT    1
-#define FILE_BYTES_MAX (8 << 20)
+#define FILE_BYTES_MAX (2 << 20)
+#define SERVERS_MAX    10000 /* each restart adds one */
 #define REFRESH_MS     INT64_C(86400000)
 #define EXPIRY_MS      (30 * REFRESH_MS)
 #define CLOSE_MS       2000
@@ -40,6 +41,15 @@ struct update {
 static int64_t number_in(const json_t *entry, const char *name)
 {
 	return json_integer_value(json_object_get(entry, name));
+}
+
+/* An object keeps its order, so its first entry is the one that was renewed longest ago. */
+static void put_entry(json_t *servers, const char *run_id, const json_t *entry)
+{
+	json_object_del(servers, run_id);
+	json_object_set_new(servers, run_id, json_deep_copy(entry));
+	if (json_object_size(servers) > SERVERS_MAX)
+		json_object_del(servers, json_object_iter_key(json_object_iter(servers)));
 }
 
 /* --- the file --------------------------------------------------------------------------------- */
@@ -66,8 +76,7 @@ static json_t *read_servers(const char *path, int64_t wall_ms)
 
 	for (void *i = json_object_iter(all); i; i = json_object_iter_next(all, i))
 		if (is_valid(json_object_iter_value(i), wall_ms))
-			json_object_set(servers, json_object_iter_key(i),
-					json_object_iter_value(i));
+			put_entry(servers, json_object_iter_key(i), json_object_iter_value(i));
 	json_decref(root);
 	buf_free(&text);
 	return servers;
@@ -79,7 +88,8 @@ static int merge_changes(int fd, void *data)
 	const struct update *u = data;
 	json_t *servers = read_servers(u->path, u->wall_ms);
 
-	json_object_update(servers, u->changes);
+	for (void *i = json_object_iter(u->changes); i; i = json_object_iter_next(u->changes, i))
+		put_entry(servers, json_object_iter_key(i), json_object_iter_value(i));
 	json_t *root = json_pack("{si so}", "format", FILE_FORMAT, "servers", servers);
 	int error = json_dumpfd(root, fd, JSON_COMPACT) == 0 ? 0 : EIO;
 
@@ -146,8 +156,9 @@ static void note_family(struct family_store *store, const struct node *n, int64_
 	json_t *entry = json_pack("{sI sI}", "family", (json_int_t)family, "seen_ms",
 				  (json_int_t)clock_wall_ms());
 
-	json_object_set_new(store->changes, n->run_id, json_deep_copy(entry));
-	json_object_set_new(store->servers, n->run_id, entry);
+	put_entry(store->changes, n->run_id, entry);
+	put_entry(store->servers, n->run_id, entry);
+	json_decref(entry);
 }
 
 /* A new family is named after its master's replication id, so that all sessions choose alike. */
