@@ -58,18 +58,24 @@ enum restart_role restart_role_of(const struct model *m, const struct node *n, c
 	return RESTART_ROLE_UNSURE;
 }
 
-/* Without CONFIG GET, only a save shows the save points. Before 7.0, only its duration is listed. */
+/* A cache may also save, once for each full resync that it serves. Before 7.0, only the last
+ * save's duration is listed. */
+static bool has_saved_for_itself(const struct info_facts *f)
+{
+	int64_t saves = f->rdb_saves != FACT_UNKNOWN ? f->rdb_saves : f->last_save_s >= 0;
+
+	return saves > 0 && saves > f->sync_full;
+}
+
+/* Without CONFIG GET, only a save shows the save points. */
 bool restart_has_data(const struct node *n)
 {
-	const struct info_facts *f = &n->info;
 	bool is_reported;
 	bool has_save_points = server_config_of(n, CONFIG_SAVES, &is_reported) != 0;
 
-	if (f->aof_enabled == 1)
+	if (n->info.aof_enabled == 1)
 		return true;
-	if (is_reported)
-		return has_save_points;
-	return f->rdb_saves != FACT_UNKNOWN ? f->rdb_saves > 0 : f->last_save_s >= 0;
+	return is_reported ? has_save_points : has_saved_for_itself(&n->info);
 }
 
 bool restart_module_warning(const struct node *n, char out[static SENTENCE_BYTES])

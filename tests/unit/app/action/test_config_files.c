@@ -152,6 +152,11 @@ static void without_config_get_a_snapshot_shows_persistence(void **state)
 		rig_refuse(ANY_SERVER, "CONFIG GET*", NO_PERMISSION);
 		expect_switchover(PROMOTION, saves ? BIT(NEW) : 0);
 	}
+	/* This cache was a master, and saved only for a replica's resync. */
+	start_outage(PERSISTS_NOTHING);
+	rig.servers[NEW].info = "rdb_saves:1\r\nsync_full:1\r\n";
+	rig_refuse(ANY_SERVER, "CONFIG GET*", NO_PERMISSION);
+	expect_switchover(PROMOTION, 0);
 }
 
 static void an_outage_leaves_foreign_files_alone(void **state)
