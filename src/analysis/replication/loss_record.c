@@ -121,10 +121,9 @@ void loss_alert_update(struct model *m, struct group *g, const struct node *mast
 		loss_alert_begin(m, g, master, r->is_restart ? LOSS_RESTART : LOSS_FAILOVER,
 				 r->at_ms);
 	}
-	if (l->since_ms != 0 &&
-	    (l->cause == LOSS_DELETED
-		 ? m->now_ms - l->since_ms > DELETED_SHOWN_MS || l->keys >= l->before
-		 : m->now_ms - l->since_ms > DATA_LOSS_ALERT_MS))
+	int64_t shown_ms = l->cause == LOSS_DELETED ? DELETED_SHOWN_MS : DATA_LOSS_ALERT_MS;
+
+	if (l->since_ms != 0 && m->now_ms - l->since_ms > shown_ms)
 		loss_alert_end(m, g,
 			       "the data is not known to be back; its alert ends after an hour");
 }

@@ -138,8 +138,11 @@ static void flush_is_reported_but_expiry_is_not(void **state)
 	assert_int_equal(group_verdict(&w).health, HEALTH_WARNING);
 	assert_int_equal(events_of(&w, EVENT_FLUSHED), 1);
 	assert_int_equal(events_of(&w, EVENT_DATA_LOST), 0);
+	/* As many new keys do not bring the deleted ones back. */
+	report_master(&w, (struct master_info){21001, 21001, 904, 5000, 0, 0, 5000});
+	assert_int_equal(current_loss(&w).cause, LOSS_DELETED);
 	w.now += 301000;
-	report_master(&w, (struct master_info){21001, 21001, 1203, 3, 0, 0, 5000});
+	report_master(&w, (struct master_info){21001, 21001, 1203, 5000, 0, 0, 5000});
 	assert_int_equal(group_verdict(&w).health, HEALTH_OK);
 	world_end(&w);
 }
