@@ -7,6 +7,7 @@
 #include "base/number.h"
 #include "io/recording/local_entry.h"
 #include "model/cluster/slot_text.h"
+#include "model/failover/failovers_store.h"
 
 /* --- events ----------------------------------------------------------------------------------- */
 
@@ -109,6 +110,28 @@ enum link_cause legacy_link_cause(enum link_state state, const char *reason)
 		return LINK_CAUSE_NONE;
 	return state == LINK_FAILED && reason && strstr(reason, "refused") ? LINK_CAUSE_REFUSED
 									   : LINK_CAUSE_OTHER;
+}
+
+static bool was_closed_at(const struct model *m, uint32_t node_id, int64_t at_ms)
+{
+	for (size_t i = event_log_count(m->events); i-- > 0;) {
+		const struct event *e = event_log_at(m->events, i);
+
+		if (e->kind == EVENT_LINK_LOST && e->node_id == node_id && e->mono_ms == at_ms)
+			return strstr(e->detail, "closed by the server") ||
+			       strstr(e->detail, "reset by peer");
+	}
+	return false;
+}
+
+void legacy_fill_failovers(struct model *m)
+{
+	for (size_t age = 0; age < model_failover_count(m); age++) {
+		struct failover_record *f = failover_recent(m, age);
+
+		if (f->crash_bytes != FACT_UNKNOWN)
+			f->old_closed = was_closed_at(m, f->old_master_id, f->step_ms[STEP_LOST]);
+	}
 }
 
 /* --- local facts ------------------------------------------------------------------------------ */

@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "base/units.h"
 #include "io/recording/keyframe.h"
+#include "io/recording/legacy_fields.h"
 #include "io/recording/recorder.h"
 #include "io/recording/recording.h"
 #include "io/recording/recording_entry.h"
@@ -19,6 +20,7 @@
 #include "io/redis/parse.h"
 
 #define CHUNKS_MAX (64u * 1024 * 1024)
+#define FORMAT_OF_2_0 12
 
 struct chunk {
 	struct chunk_head head;
@@ -644,6 +646,8 @@ static struct model *load_state(struct player *p, size_t state, size_t chunks, s
 		model_free(m);
 		m = NULL;
 	}
+	if (m && p->format < FORMAT_OF_2_0)
+		legacy_fill_failovers(m);
 	buf_free(&raw);
 	return m;
 }

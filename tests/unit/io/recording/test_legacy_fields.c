@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "analysis/events/event_format.h"
+#include "model/failover/failovers.h"
 #include "model/node_settings.h"
 #include "model/store.h"
 #include "io/recording/keyframe.h"
@@ -110,6 +111,25 @@ static void settings_of_older_key_frames_are_imported(void **state)
 	assert_int_equal(count_setting("settings-compared-format-4.rec", "timeout", "77"), 1);
 }
 
+static void a_crash_keeps_the_limit_of_its_loss_after_a_seek(void **state)
+{
+	const char *srcdir = getenv("REDOUBT_SRCDIR");
+	char path[600];
+
+	(void)state;
+	snprintf(path, sizeof(path), "%s/tests/routines/recordings/cluster-crash-3.rec",
+		 srcdir ? srcdir : ".");
+	struct replay r = replay_open(path);
+
+	assert_true(advance(&r, player_end_ms(r.p), 0));
+	int64_t played = failover_lost_bytes(model_failover_at(r.m, 0));
+
+	assert_int_not_equal(played, FACT_UNKNOWN);
+	replay_seek(&r, player_end_ms(r.p));
+	assert_int_equal(failover_lost_bytes(model_failover_at(r.m, 0)), played);
+	replay_close(&r);
+}
+
 static void stored_event_fields_are_not_overwritten_from_text(void **state)
 {
 	struct event_log *log = event_log_new(10), *restored = event_log_new(10);
@@ -169,6 +189,7 @@ int main(void)
 	    cmocka_unit_test(link_failure_cause_is_derived_from_error_text),
 	    cmocka_unit_test(stored_events_match_replayed_events),
 	    cmocka_unit_test(settings_of_older_key_frames_are_imported),
+	    cmocka_unit_test(a_crash_keeps_the_limit_of_its_loss_after_a_seek),
 	    cmocka_unit_test(stored_event_fields_are_not_overwritten_from_text),
 	    cmocka_unit_test(legacy_slot_lists_are_shortened_to_two_ranges),
 	};
