@@ -23,6 +23,11 @@ static bool is_trouble(enum link_state s)
 	return s >= LINK_FAILED;
 }
 
+static bool is_foreign_reset(const struct observation *obs)
+{
+	return obs->u.link->state == LINK_LOST && obs->u.link->cause == LINK_CAUSE_PROXY;
+}
+
 static void set_reason(struct node_link *l, const struct observation *obs)
 {
 	const char *text = obs->text != NULL ? obs->text : link_state_name(obs->u.link->state);
@@ -32,7 +37,7 @@ static void set_reason(struct node_link *l, const struct observation *obs)
 	else
 		text_format(l->reason, sizeof(l->reason), "%s", text);
 	l->error = obs->error;
-	l->cause = obs->u.link->cause;
+	l->cause = is_foreign_reset(obs) ? LINK_CAUSE_OTHER : obs->u.link->cause;
 }
 
 /* Returns true when the link went from well (or untried) to trouble or back. */
@@ -56,7 +61,7 @@ static bool link_update(struct model *m, struct node_link *l, const struct obser
 		if (was_trouble && (l->fell_silent || l->last_reply_ms == 0 || m->now_ms - l->lost_ms > STALL_MS))
 			l->resumed_ms = m->now_ms;
 		l->lost_ms = 0;
-		l->fell_silent = l->was_off = false;
+		l->fell_silent = l->was_reset = l->was_off = false;
 		l->open = obs->u.link->open;
 		l->reason[0] = '\0';
 		l->error = ERROR_NONE;
@@ -75,6 +80,7 @@ static bool link_update(struct model *m, struct node_link *l, const struct obser
 		return false;
 	l->lost_ms = m->now_ms;
 	l->fell_silent = state == LINK_SILENT;
+	l->was_reset = is_foreign_reset(obs);
 	return true;
 }
 

@@ -67,6 +67,7 @@ struct node_link {
 	bool open;               /* up, with neither a password nor TLS */
 	bool was_off;            /* during this trouble, it has exited after a hang, or the operator said so */
 	bool fell_silent;        /* the trouble began with a reply that was overdue */
+	bool was_reset;          /* the trouble began with a reset that a firewall may have sent */
 	bool woke;               /* silent, and something came: it is up with the next answer to a question */
 	bool lost_with_all;      /* the trouble began in a gap or a loss of contact (contact.h): lost_ms says nothing about the server */
 	bool is_unlogged;        /* ... and +link-lost is withheld */

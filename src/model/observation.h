@@ -122,7 +122,7 @@ enum link_cause {
 	LINK_CAUSE_NAME,      /* its certificate is for other names */
 	LINK_CAUSE_AUTHORITY_AND_NAME,
 	LINK_CAUSE_OWN_CERTIFICATE, /* redoubt's is missing or refused */
-	LINK_CAUSE_PROXY,           /* the proxy sent its own error message */
+	LINK_CAUSE_PROXY,           /* the proxy sent its own error message; LINK_LOST: a firewall may have reset it */
 	LINK_CAUSE_LOOKUP,          /* its host name did not resolve */
 	LINK_CAUSE_HUNG,            /* another host has acknowledged the request, so the network works */
 	LINK_CAUSE_COUNT

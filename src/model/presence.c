@@ -63,7 +63,9 @@ bool node_is_out_of_sight(const struct node *n)
 {
 	if (node_rejects_us(n))
 		return true;
-	return n && n->link.fell_silent && n->link.cause != LINK_CAUSE_HUNG && !n->link.was_off;
+	if (!n || n->link.cause == LINK_CAUSE_HUNG || n->link.was_off)
+		return false;
+	return n->link.fell_silent || (n->link.was_reset && node_connect_fails(n));
 }
 
 bool node_connect_fails(const struct node *n)

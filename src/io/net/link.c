@@ -16,12 +16,14 @@
  * link_greeting.c; what is asked and when it is late, in link_pending.c; bytes in link_io.c. */
 #include "io/net/link_private.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/loopback.h"
 #include "base/mem.h"
 #include "io/net/resolver.h"
 #include "io/redis/parse.h"
@@ -169,6 +171,15 @@ void link_drop(struct link *l, enum link_state state, enum server_error error,
 	drop_requests(l);
 }
 
+/* A process that exits resets a connection only if it leaves a request unread, which its host has received. */
+static bool may_be_reset_by_firewall(const struct link *l)
+{
+	bool has_unread_request = l->ring_count > l->unsent && stream_has_delivered_all(&l->stream);
+
+	return l->answered && l->stream.err == ECONNRESET && !has_unread_request &&
+	       !endpoint_is_loopback(&l->config.addr);
+}
+
 void link_lost(struct link *l, const char *reason)
 {
 	/* A process that exits resets the connections that it has not accepted. Only the next attempt shows that. */
@@ -183,6 +194,8 @@ void link_lost(struct link *l, const char *reason)
 		drop_requests(l);
 		return;
 	}
+	if (may_be_reset_by_firewall(l))
+		l->stream.cause = LINK_CAUSE_PROXY;
 	link_drop(l, l->answered ? LINK_LOST : LINK_FAILED,
 		  l->stream.refused ? ERROR_TLS : ERROR_OTHER, reason);
 }

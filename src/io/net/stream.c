@@ -194,6 +194,13 @@ const char *stream_error(const struct stream *s)
 	return s->words ? s->words : strerror(s->err);
 }
 
+bool stream_has_delivered_all(const struct stream *s)
+{
+	int unacknowledged;
+
+	return ioctl(s->fd, TIOCOUTQ, &unacknowledged) == 0 && unacknowledged == 0;
+}
+
 /* The local end of a tunnel acknowledges all data, even if the network is down. */
 bool stream_reached_other_host(const struct stream *s)
 {
@@ -203,10 +210,8 @@ bool stream_reached_other_host(const struct stream *s)
 		struct sockaddr_in6 v6;
 	} peer = {0};
 	socklen_t size = sizeof(peer);
-	int unacknowledged;
 
-	if (getpeername(s->fd, &peer.any, &size) != 0 || ioctl(s->fd, TIOCOUTQ, &unacknowledged) != 0 ||
-	    unacknowledged > 0)
+	if (getpeername(s->fd, &peer.any, &size) != 0 || !stream_has_delivered_all(s))
 		return false;
 	if (peer.any.sa_family == AF_INET)
 		return ntohl(peer.v4.sin_addr.s_addr) >> 24 != IN_LOOPBACKNET;

@@ -42,6 +42,8 @@ struct stream {
 	enum link_cause cause; /* of the failure, if a TLS option would fix it */
 };
 
+/* True if the peer has acknowledged all that was written, also after a reset. False if unknown. */
+bool stream_has_delivered_all(const struct stream *s);
 /* True if the peer is on another host, and TCP has delivered all that was written. False if unknown. */
 bool stream_reached_other_host(const struct stream *s);
 

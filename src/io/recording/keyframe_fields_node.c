@@ -216,6 +216,7 @@ static const struct state_field fields_link[] = {
 	BOOL(node_link, open),
 	BOOL(node_link, was_off),
 	BOOL(node_link, fell_silent),
+	BOOL(node_link, was_reset),
 	BOOL(node_link, woke),
 	BOOL(node_link, lost_with_all),
 	TIME(node_link, resumed_ms),

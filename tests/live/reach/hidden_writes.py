@@ -26,6 +26,7 @@ DENIAL = re.compile(r"lost no write|no write (to it )?was lost|no loss seen|noth
                     r"|master had all writes|data is back|no writes after all")
 LIMIT = re.compile(r"(?:up to|at most) ([\d.]+) (k?)B|only the last [\d.]+ m?s")
 COUNT = re.compile(r"(at least )?\b(\d+) (?:of \d+ )?keys (?:\([^)]*\) )?lost|lost (at least )?(\d+) (?:of \d+ )?keys")
+RESET = "tcp flags & rst == 0 reject with tcp reset"
 PERSISTENCE = {"RDB": "save 3600 1", "AOF": 'save ""\nappendonly yes'}
 
 
@@ -152,7 +153,8 @@ class Trial:
         time.sleep(4)
         self.old.call("SAVE")
         time.sleep(2)
-        self.stage.cut([self.old.host.ip], [BASTION, *{server.host.ip for server in self.peers}])
+        self.stage.cut([self.old.host.ip], [BASTION, *{server.host.ip for server in self.peers}],
+                       RESET if self.options.reset else "drop")
         if self.was_idle:
             self.writer.thread.start()
         if self.kind == "standalone":
@@ -241,6 +243,7 @@ def main() -> bool:
     parser = option_parser(__doc__, range(20))
     parser.add_argument("--kind", choices=["sentinel", "cluster", "standalone"],
                         help="by default, Sentinel and cluster alternate")
+    parser.add_argument("--reset", action="store_true", help="cut it off with a firewall that resets connections")
     return bool(run_seeds(parser.parse_args(), Trial, 400, summarize))
 
 

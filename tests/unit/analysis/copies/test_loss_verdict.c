@@ -348,6 +348,37 @@ static void a_hidden_master_that_restarts_may_have_lost_writes(void **state)
 	assert_not_known();
 }
 
+/* The idle master's connection ends for that cause, and new ones are refused. */
+static void refuse_after(enum deployment_kind kind, enum link_cause cause)
+{
+	start(kind, PERSISTS_SNAPSHOTS);
+	outage_run(&o, 15);
+	struct link_facts facts = {.state = LINK_LOST, .cause = cause};
+	struct observation end = observe(&o.w, ASK_LINK, outage_node(&o, 0)->id);
+
+	end.u.link = &facts;
+	apply(&o.w, &end);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_run(&o, 6);
+	outage_promote(&o, 1);
+	outage_run(&o, 5);
+}
+
+static void a_reset_by_a_firewall_is_no_exit(void **state)
+{
+	(void)state;
+	FOR_EACH_KIND(kind)
+	{
+		refuse_after(kind, LINK_CAUSE_OTHER);
+		assert_int_equal(verdict(), VERDICT_NO_LOSS);
+		refuse_after(kind, LINK_CAUSE_PROXY);
+		assert_not_known();
+		outage_start(&o, 0, 1);
+		outage_run(&o, 15);
+		assert_not_known();
+	}
+}
+
 static void a_burst_does_not_shorten_the_span_of_a_loss(void **state)
 {
 	(void)state;
@@ -742,6 +773,7 @@ int main(void)
 	    cmocka_unit_test(only_the_hidden_process_proves_that_nothing_was_lost),
 	    cmocka_unit_test(a_partial_resync_after_a_restart_proves_nothing),
 	    cmocka_unit_test(a_hidden_master_that_restarts_may_have_lost_writes),
+	    cmocka_unit_test(a_reset_by_a_firewall_is_no_exit),
 	    cmocka_unit_test(a_burst_does_not_shorten_the_span_of_a_loss),
 	    cmocka_unit_test(a_hang_does_not_lengthen_the_span_of_a_loss),
 	    cmocka_unit_test(the_page_says_which_loss_was_restored),
