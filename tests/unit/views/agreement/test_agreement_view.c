@@ -457,14 +457,14 @@ static void test_cluster(void **state)
 	assert_lacks(text, "≠");
 	assert_has(text, "Can each shard fail over?");
 	free(text);
-	one_says(&w, 4, (struct cluster_info_facts){false, 16384, 10923, 0, 5461, 6, 3, 5, 5, 0, 0, 0, 0, 0, 0});
+	one_says(&w, 4, (struct cluster_info_facts){false, 16384, 10923, 0, 5461, 6, 3, 5, 5, 0, 0, 0, 0, 0, 0, 0, 0});
 	text = draw_fresh(&agreement_view, &w, "", 30, 100);
 	assert_has(text, "1 of 6 nodes disagree with the others");
 	assert_has(text, "7004 disagrees on the cluster state: fail, but most report ok");
 	assert_has(text, "7004 disagrees on the cluster epoch: 5, but most report 6");
 	assert_has(text, "≠fail");
 	free(text);
-	one_says(&w, 4, (struct cluster_info_facts){true, 16384, 16384, 0, 0, 6, 3, 6, 6, 0, 0, 0, 0, 0, 0});
+	one_says(&w, 4, (struct cluster_info_facts){true, 16384, 16384, 0, 0, 6, 3, 6, 6, 0, 0, 0, 0, 0, 0, 0, 0});
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
 	assert_has(text, "all 6 nodes agree");
 	free(text);
