@@ -87,12 +87,12 @@ static void only_commands_exceed_the_terminal(void **state)
 
 	(void)state;
 	READS(text, "start node-0 as a replica of node-1, and start Sentinel",
-	      " || ls -d appendonly*; })\n",
+	      " || ls -d appendonly*; trap - EXIT' backup\n",
 	      "add: --replicaof "
 	      "sessions-redis-node-1.sessions-redis-headless.payments.svc.cluster.local 6379\n");
 	for (; *text; text += strcspn(text, "\n") + 1)
 		if (strncmp(text + strspn(text, " "), "add: ", 5) != 0 &&
-		    text[strspn(text, " ")] != '(')
+		    strncmp(text + strspn(text, " "), "sh -ec ", 7) != 0)
 			assert_in_range(strcspn(text, "\n"), 0, 80);
 }
 

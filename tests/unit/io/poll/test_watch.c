@@ -576,7 +576,8 @@ static void two_rounds_show_a_split_brain(void **state)
 	assert_false(has_split(&f));
 	name_master(&s, other.port);
 	run_round(&f);
-	assert_true(has_split(&f));
+	/* An address is a second master only once a server has replied there, which needs no round. */
+	RUN_UNTIL(&f, has_split(&f));
 	name_master(&s, s.master.port);
 	run_round(&f);
 	assert_false(has_split(&f));

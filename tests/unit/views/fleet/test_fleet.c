@@ -241,7 +241,7 @@ static void test_kinds(void **state)
 
 	(void)state;
 	assert_has(line_with(text, "mymaster"), "10.0.0.1");
-	assert_has(line_with(text, "mymaster"), "3/3  ok ");
+	assert_has(line_with(text, "mymaster"), "3/3  ok* ");
 	assert_has(line_with(text, "mymaster"), "7.3 s");
 	free(text);
 	kill_master(&s);
