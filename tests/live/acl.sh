@@ -89,10 +89,10 @@ snapshot() {
 }
 
 # Every place in the snapshot with the type of what is there: null where a fact is missing. What is
-# found wrong, and what would be lost, differs from poll to poll in its numbers.
+# found wrong, and what would be lost, differs from poll to poll in its numbers. Only an ACL user leaves secrets uncompared.
 filled() {
 	jq -c '.deployments |= map(del(.findings) |
-		walk(if type == "object" then del(.loss_ms, .loss_bytes, .candidate, .excluded, .reasons) else . end) |
+		walk(if type == "object" then del(.loss_ms, .loss_bytes, .candidate, .excluded, .reasons, .not_compared) else . end) |
 		walk(if type == "array" and (.[0] | type) == "object"
 			then sort_by(.addr // .sentinel // .name // .master.addr // "") else . end)) |
 		paths(type != "object" and type != "array") as $p | [$p, (getpath($p) | type)]' "$JSON"
@@ -145,7 +145,7 @@ same_as_default() {
 
 # Not from within check, which is a subshell: the terminal is this shell's.
 operator_screen() {
-	screen_start 120x40 "$REDOUBT" "${USERS[@]}" --log "$LOG" "127.0.0.1:$1"
+	screen_start 120x40 "$REDOUBT" "${USERS[@]}" --log "$LOG" "${@:2}" "127.0.0.1:$1"
 }
 
 # sends NAME COMMAND...: waits until the command has opened its dialog, and confirms it. The dialog is blocked if its facts
@@ -505,17 +505,18 @@ check "+failover is missing: the sheet says at which server" wait_dialog '\+fail
 screen_stop
 reset_acl_log "$M" "$R1"
 as_user "$(user_of "$(acl_line operate replication)")"
-operator_screen "$M"
+operator_screen "$M" --rewrite-config try
 check "replication: the failover of an operator is sent" send_failover "$NAME"
 check "replication, to operate: the failover is verified" action_ends failover verified
 screen_stop
 wait_equal 60 "replication: the replica is master" master info_field "$R1" replication role
+check "replication: the old master's file has its new role" grep -Eq "^replicaof \"?127.0.0.1\"? $R1" "$WORK/$M/node.conf"
 check "replication: nothing that was asked for was refused" acl_log_is_empty "$M" "$R1"
 # Whoever may send FAILOVER, and not pause writes, moves the master with that.
 follows() { linked "$1" && [ "$(info_field "$1" replication master_port)" = "$2" ]; }
 wait_for 60 "the old master follows" follows "$M" "$R1"
 apply_acl "ACL SETUSER ${USERS[1]} -client -multi -exec +failover" "$M" "$R1"
-operator_screen "$R1"
+operator_screen "$R1" --rewrite-config try
 check "replication, with +failover alone: it is sent" send_failover "127.0.0.1:$R1"
 check "replication, with +failover alone: it is verified" action_ends failover verified
 screen_stop

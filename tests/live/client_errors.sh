@@ -42,9 +42,10 @@ once() {
 
 start_client "$R" "AUTH $PASSWORD\r\nCLIENT SETNAME billing" "SET order 1"
 MISDIRECTED=$(errors_at "$R" "(.message | test(\"billing.*127.0.0.1\")) and (.advice | test(\"billing.*:$M\"))")
-expect_fact "a client that writes to the replica is named, and sent to the master" "$MISDIRECTED"
-check "the event has the server's error" logged " \+client-errors .*READONLY"
-wait_equal 60 "by --once as well" true once "$MISDIRECTED"
+expect_fact "a client that writes to the replica is sent to the master; --serve has only its address" \
+	"$(errors_at "$R" "(.message | test(\"client at 127.0.0.1\")) and (.advice | test(\":$M\"))") and (tostring | contains(\"billing\") | not)"
+check "the event has the server's error and the client's name" logged " \+client-errors .*READONLY.*billing"
+wait_equal 60 "--once names the client" true once "$MISDIRECTED"
 end_client "writes"
 
 start_client "$M" PING "AUTH typed-in-secret old"
@@ -80,7 +81,8 @@ expect_fact "an append-only file that a restart switched on" "alert(\"data-loss\
 	and (master.data_lost | .cause == \"restart\" and .keys_before == 500 and .keys_now == 0)"
 kill_node "$LONE"
 restart_node "$LONE"
-expect_fact "the keys were in that file" "$WELL and node($LONE).keys == 500"
+expect_fact "the keys were in that file, but their number proves nothing" \
+	".writes.ok and node($LONE).keys == 500 and alert(\"data-loss\"; $LONE) and (.todo[0] | contains(\":ack\"))"
 cli "$LONE" replicaof 127.0.0.1 "$STRANGER" >/dev/null
 expect_fact "a master that follows a stranger" "any(.alerts[]; .id == \"data-loss\" and .event == \"+follows-stranger\" and
 	.addr == ($LONE | address) and (.message | contains(\":$STRANGER\")) and (.advice | contains(\"a master again\")))"

@@ -53,8 +53,8 @@ equal "trying needs no login, and leaves no error" "$errors" "$(count_errors)"
 cli "$NEW" replicaof no one >/dev/null
 cli "$OLD" replicaof 127.0.0.1 "$NEW" >/dev/null
 start_client "$NEW" listener "SUBSCRIBE room"
-ASTRAY="any(.alerts[]; .severity == \"warning\" and .addr == ($OLD | address) and (.message | test(\"chat.*127.0.0.1\")) and
-	(.advice | test(\"chat.*:$NEW\")))"
+ASTRAY="any(.alerts[]; .severity == \"warning\" and .addr == ($OLD | address) and (.message | test(\"messages from a client at 127.0.0.1\")) and
+	(.advice | test(\":$NEW\")))"
 expect_fact "a publisher stays with the old master" "$ASTRAY"
 check "it is an event" logged " \+problem .*:$OLD .*chat"
 signal_child KILL "$PUBLISHER"
