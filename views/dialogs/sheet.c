@@ -233,6 +233,19 @@ static struct layout layout_of(const struct pane *in, const struct sheet *s)
 	return l;
 }
 
+/* In a crowded dialog the warnings need the rows, so a caveat moves to the details. */
+static struct layout fit_layout(const struct pane *in, struct sheet *s)
+{
+	struct layout l = layout_of(in, s);
+
+	if (l.hidden == 0)
+		return l;
+	for (size_t i = 0; i < s->line_count; i++)
+		if (s->lines[i].is_caveat)
+			s->lines[i].is_pinned = false;
+	return layout_of(in, s);
+}
+
 static int key_draw(const struct pane *border, int x, const char *key, const char *label)
 {
 	if (x + text_width(key) + text_width(label) + 4 > border->width)
@@ -273,7 +286,7 @@ static void backdrop_draw(const struct pane *p, int top)
 		pane_restyle(p, y, 0, p->width, STYLE_DIM);
 }
 
-static int dialog_draw(const struct pane *p, const struct view_context *c, const struct sheet *sheet,
+static int dialog_draw(const struct pane *p, const struct view_context *c, struct sheet *sheet,
 		       const struct prompt *typed)
 {
 	struct pane dialog = dialog_area(p), in = dialog, body;
@@ -284,7 +297,7 @@ static int dialog_draw(const struct pane *p, const struct view_context *c, const
 		in = pane_sub(&dialog, 1, margin, dialog.height - 2, dialog.width - 2 * margin);
 	if (in.height < 1 || in.width < 1)
 		return 0;
-	struct layout l = layout_of(&in, sheet);
+	struct layout l = fit_layout(&in, sheet);
 
 	/* The second row of the status line is covered only if the dialog needs it. */
 	if (dialog.y > p->y && l.height < in.height) {
