@@ -7,10 +7,10 @@ AM_CFLAGS = $(WARN_CFLAGS) $(SAN_FLAGS)
 AM_LDFLAGS = $(SAN_FLAGS)
 ARFLAGS = cr
 
-# In link order: the highest tier first.
-TIERS = libui.a libapp.a liboutput.a libconfig.a libviews.a libtui.a libdemo.a libactions.a libio.a libintake.a \
-	libanalysis.a libmodel.a libbase.a
-noinst_LIBRARIES = $(TIERS)
+# In link order: the highest tier first. The wiring files of ui call the features, so those two are linked twice.
+noinst_LIBRARIES = libfeatures.a libui.a libapp.a liboutput.a libconfig.a libviews.a libtui.a libdemo.a libactions.a \
+	libio.a libintake.a libanalysis.a libmodel.a libbase.a
+TIERS = libfeatures.a libui.a $(noinst_LIBRARIES)
 libdemo_a_SOURCES =
 libtui_a_SOURCES =
 CLEANFILES =
@@ -26,6 +26,7 @@ include src/config/local.mk
 include src/output/local.mk
 include src/app/local.mk
 include src/ui/local.mk
+include src/features/local.mk
 include tui/local.mk
 include views/local.mk
 
@@ -107,7 +108,7 @@ dist_pkgdata_SCRIPTS = scripts/demo-break
 # With their folder: README.md's links to them hold.
 nobase_dist_doc_DATA = LICENSE NEWS README.md \
 	docs/README.md docs/administration.md docs/config.md docs/connecting.md docs/data-loss.md docs/doctor.md \
-	docs/failover.md docs/getting-started.md docs/history.md docs/kubernetes.md docs/latency.md docs/monitoring.md \
+	docs/failover.md docs/getting-started.md docs/history.md docs/kubernetes.md docs/latency.md docs/memory.md docs/monitoring.md \
 	docs/options.md docs/problems.md docs/rare-cases.md docs/recovery.md docs/runbook.md docs/screens.md docs/security.md \
 	docs/troubleshooting.md docs/annotated.svg docs/dashboard.svg docs/dialog.svg docs/failover.svg \
 	docs/lag.svg docs/partition.svg docs/plan.svg docs/slots.svg docs/redoubt.schema.json docs/dev/architecture.md \

@@ -90,6 +90,7 @@ struct view_context {
 	const char *muted_findings; /* of the doctor; or NULL */
 	bool dashboard;            /* several panes: Tab and zoom do something */
 	bool is_fleet;             /* the screen shows all deployments */
+	bool is_load;              /* the screen is Load */
 	bool has_selection;        /* the operator has selected a node */
 	bool zoomed;               /* one of them alone */
 };

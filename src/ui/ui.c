@@ -1,3 +1,4 @@
+#include "features/memkeys/memkeys.h"
 #include "ui/ui.h"
 
 #include <stdio.h>
@@ -112,6 +113,7 @@ struct view_context ui_context(struct ui *ui)
 		.typed_command_at = ui_line_command_at,
 		.dashboard = ui_has_panes(ui),
 		.is_fleet = ui->current == SCREEN_FLEET,
+		.is_load = ui->current == SCREEN_LOAD,
 		.has_selection = ui->selection.node_id != 0,
 		.zoomed = ui_has_panes(ui) && ui->zoomed,
 		.muted_findings = app->demo != NULL ? DEMO_MUTED_FINDINGS : app->options->muted_findings,
@@ -318,6 +320,8 @@ static void draw_footer(struct ui *ui, const struct view_context *c, const struc
 		roll_footer_draw(v, c, p);
 	else if (ui->current == SCREEN_REPLIES)
 		replies_footer_draw(v, c, p);
+	else if (ui->current == SCREEN_MEMKEYS)
+		memkeys_footer_draw(v, c, p);
 	else
 		footer_draw(p, c, v);
 }
@@ -350,6 +354,7 @@ static void draw_screen(struct ui *ui)
 	update_doctor_summary(ui, &c);
 	ui_theme_follow(ui);
 	ui_replies_update(ui);
+	memkeys_follow_screen(ui->memkeys);
 	struct pane whole = pane_whole(ui->screen);
 	pane_fill(&whole, STYLE_TEXT);
 	size_t active, tab_count = ui_tabs(ui, tabs, &active);
@@ -577,6 +582,7 @@ void ui_tick(struct ui *ui)
 	ui_password_tick(ui);
 	ui_replay_tick(ui);
 	ui_replies_update(ui);
+	memkeys_follow_screen(ui->memkeys);
 	app_demo_tick(ui->app);
 	end_discovery(ui, now_ms);
 	if (now_ms - ui->attention_ms >= ATTENTION_LATE_MS)

@@ -3,6 +3,7 @@
 
 #include "app/action/app_demotion.h"
 #include "app/demo/app_demo.h"
+#include "features/memkeys/memkeys.h"
 #include "ui/ui_cli.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_mouse.h"
@@ -258,6 +259,7 @@ static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 	[CMD_WRITE] = write_report,
 	[CMD_COPY] = ui_copy,
 	[CMD_INFO] = ui_replies_open_selected,
+	[CMD_MEMKEYS] = memkeys_command,
 	[CMD_CLI] = ui_cli_open_selected,
 	[CMD_PICTURE] = save_picture,
 	[CMD_ACTIONS] = open_action,

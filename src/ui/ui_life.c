@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "analysis/status_line/discovery.h"
+#include "features/memkeys/memkeys.h"
 #include "ui/crash.h"
 #include "ui/key_priority.h"
 #include "ui/ui_cli.h"
@@ -183,6 +184,7 @@ struct ui *ui_open(struct app *app, struct buf *err)
 	}
 	ui_screens_open(ui);
 	ui_replies_init(ui);
+	ui->memkeys = memkeys_new(ui);
 	ui->replay = ui_replay_open(ui);
 	ui_all_stale(ui);
 	ui->dirty = true;
@@ -219,6 +221,7 @@ void ui_close(struct ui *ui)
 	ui_theme_close(ui);
 	attention_done(&ui->attention);
 	ui_replies_free(ui);
+	memkeys_free(ui->memkeys);
 	ui_screens_close(ui);
 	line_done(&ui->line);
 	model_free(ui->frozen_model);
@@ -258,6 +261,7 @@ bool ui_dump(struct ui *ui, struct buf *out, struct buf *err)
 		ui_key(ui, keys[i]);
 		await_replies(ui);
 		ui_replies_await(ui);
+		memkeys_await(ui->memkeys);
 		headless_frame(ui);
 	}
 	headless_frame(ui);

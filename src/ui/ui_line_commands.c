@@ -565,7 +565,8 @@ static bool is_own_word(const char *word, const char *const *names, size_t count
 /* Operators' words for commands. They are no names, so they take no abbreviation away. */
 static const struct synonym {
 	const char *word, *name;
-} synonyms[] = { { "promote", "failover" }, { "backup", "bgsave" }, { "status", "problems" } };
+} synonyms[] = { { "promote", "failover" }, { "backup", "bgsave" }, { "status", "problems" },
+		 { "memory", "memkeys" } };
 #define SYNONYMS      (sizeof(synonyms) / sizeof(synonyms[0]))
 #define SYNONYM_LEAST 3 /* letters that find one in the list */
 

@@ -18,7 +18,7 @@ void ui_push_location(struct ui *ui)
 
 bool ui_is_detail_screen(size_t screen)
 {
-	return screen == SCREEN_NODE || screen == SCREEN_REPLIES;
+	return screen == SCREEN_NODE || screen == SCREEN_REPLIES || screen == SCREEN_MEMKEYS;
 }
 
 size_t ui_screen_below(const struct ui *ui)

@@ -39,6 +39,7 @@ enum {
 	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first */
 	SCREEN_PROBLEMS,
 	SCREEN_REPLIES,
+	SCREEN_MEMKEYS,
 	SCREEN_LOAD,
 	SCREEN_LOAD_PANES, /* the first of them */
 	SCREEN_COUNT = SCREEN_LOAD_PANES + LOAD_PANES
@@ -87,6 +88,7 @@ struct ui {
 	uint32_t dashboard_node;  /* whose details the dashboard shows */
 	struct ui_load load;
 	struct reply_feed *reply_feed;
+	struct memkeys *memkeys;
 	struct ui_place back[BACK_MAX]; /* the last one is the next */
 	size_t back_count;
 	struct { int64_t at_ms; uintptr_t list; uint64_t row; } clicked; /* last; at_ms 0: none */

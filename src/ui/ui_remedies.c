@@ -8,6 +8,7 @@
 #include "app/remedy/remedy_line.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "features/memkeys/memkeys.h"
 #include "model/cluster/functions.h"
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
@@ -300,6 +301,8 @@ static void open_choice(struct ui *ui, struct remedy_choice choice)
 	ui_dialog_close(ui);
 	if (r->kind == REMEDY_IS_ACTION)
 		open_action(ui, &choice, servers.nodes[0]);
+	else if (choice.id == REMEDY_MEMKEYS) /* for the problem's master, whichever is selected */
+		memkeys_open(ui->memkeys, servers.nodes[0]->group_id);
 	else
 		open_typed(ui, r->action);
 }

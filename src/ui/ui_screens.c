@@ -1,5 +1,6 @@
 /* Which screens there are, which is shown, and what has the focus. Keys, the dashboard's panes
  * and the views themselves all come from the table: a screen is one line here. */
+#include "features/memkeys/memkeys.h"
 #include "ui/ui_private.h"
 #include "views/replies/replies.h"
 #include "views/roll/roll.h"
@@ -22,6 +23,7 @@ const struct ui_screen ui_screens[] = {
 	{ '\0', CMD_NONE, "Hosts", "Hosts", &map_view, false }, /* SCREEN_MAP */
 	{ '!', CMD_PROBLEMS, "Problems", "Problems", &problems_view, true }, /* SCREEN_PROBLEMS */
 	{ '\0', CMD_NONE, "Replies", "Replies", &replies_view, false }, /* SCREEN_REPLIES */
+	{ '\0', CMD_NONE, "Memory", "Memory", &memkeys_view, false }, /* SCREEN_MEMKEYS */
 	{ 'L', CMD_SCREEN_LOAD, "Load", "Load", NULL, false }, /* SCREEN_LOAD, and its panes */
 	{ '\0', CMD_NONE, "Masters", "", &load_masters_view, false },
 	{ '\0', CMD_NONE, "Causes", "", &load_causes_view, false },

@@ -39,6 +39,7 @@ UNIT_TESTS += \
 	tests/unit/actions/setting/test_set_setting \
 	tests/unit/app/alert/test_on_alert \
 	tests/unit/analysis/alert/test_saved_acks \
+	tests/unit/features/memkeys/test_memkeys \
 	tests/unit/base/test_background_job \
 	tests/unit/base/test_base \
 	tests/unit/base/test_file_replace \

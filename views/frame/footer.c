@@ -15,7 +15,7 @@ static const struct {
     {CMD_PLAY_FASTER, 5},
     {CMD_DEMO_CRASH, 0}, {CMD_PROBLEMS, 1}, {CMD_COPY, 4},
     {CMD_FAILOVER, 1}, {CMD_CKQUORUM, 2}, {CMD_ACTIONS, 1}, {CMD_INFO, 2}, {CMD_LINE, 2}, {CMD_ENTER, 4}, {CMD_BACK, 3},
-    {CMD_FILTER, 4}, {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_REWIND, 6},
+    {CMD_MEMKEYS, 4}, {CMD_FILTER, 4}, {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_REWIND, 6},
     {CMD_FREEZE, 8}, {CMD_NEXT_DEPLOYMENT, 3}, {CMD_HELP, 0}, {CMD_QUIT, 1},
 };
 #define HINTS     (sizeof(hints) / sizeof(hints[0]))
@@ -48,6 +48,8 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 		       (d->kind == KIND_SENTINEL || d->kind == KIND_CLUSTER);
 	case CMD_PROBLEMS:
 		return c->judged && c->judged->verdict.health != HEALTH_OK && !(v && v->ops == &problems_view);
+	case CMD_MEMKEYS:
+		return d && c->is_load && !c->past;
 	case CMD_COPY:
 		return v && v->ops->copy;
 	case CMD_REWIND:

@@ -66,6 +66,7 @@ struct link_config {
 	bool subscribe;                      /* PSUBSCRIBE * after authentication */
 	bool hello;                          /* with subscribe: only the Sentinels' hello channel */
 	bool is_bulk;                        /* LINK_MAX_PENDING does not apply: the owner limits its commands */
+	bool keeps_lists_intact;             /* the owner hides passwords in lists itself: it must ask about their keys */
 	bool is_brief;                       /* for one look: needs no keep-alive */
 	bool handshake_only;                 /* up after the TLS handshake, without a command */
 	bool knocks_only;                    /* up at the answer to QUIT, which needs no login */

@@ -38,6 +38,8 @@ static bool is_compared_password(const struct link *l, const struct reply *reply
  * shown, logged or recorded. */
 static void hide_passwords(struct link *l, const struct reply *reply)
 {
+	if (l->config.keeps_lists_intact && reply->type == REPLY_ARRAY)
+		return;
 	/* What the reader hands out is its own copy, good until the next one. */
 	if (l->config.credentials && !is_compared_password(l, reply))
 		credentials_hide(l->config.credentials, (struct reply *)reply, l->hidden);

@@ -1,0 +1,38 @@
+/*
+ * Reads the keys of one server into a census. A batch is one round trip: it measures the keys that
+ * the last SCAN listed, and lists those of the next database. Plain pipelined commands need no right
+ * to run scripts, and none of them changes a key's idle time or frequency.
+ */
+#ifndef MEMKEYS_SCAN_H
+#define MEMKEYS_SCAN_H
+
+#include "features/memkeys/census.h"
+#include "features/memkeys/scan_source.h"
+
+struct app;
+struct scan;
+
+enum scan_stage { SCAN_STARTING, SCAN_RUNNING, SCAN_COMPLETE, SCAN_STOPPED };
+
+struct scan_status {
+	enum scan_stage stage;
+	struct scan_source source;
+	int64_t started_ms;
+	bool is_slowed, replica_lags;
+	char reason[SENTENCE_BYTES];       /* for SCAN_STOPPED */
+	char master_error[SENTENCE_BYTES]; /* why the master's memory is unknown; or "" */
+	bool lacks_pttl, lacks_type;       /* permissions that the scan can do without */
+};
+
+struct scan *scan_start(struct app *app, const struct group *g);
+/* Does nothing if the scan has ended. */
+void scan_stop(struct scan *s, const char *reason);
+/* Call several times a second. A held scan sends nothing. */
+void scan_tick(struct scan *s, bool is_held);
+void scan_free(struct scan *s); /* accepts NULL */
+
+const struct scan_status *scan_status(const struct scan *s);
+const struct census *scan_census(const struct scan *s);
+bool scan_is_active(const struct scan *s);
+
+#endif
