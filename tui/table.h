@@ -17,7 +17,7 @@
 #include "tui/list.h"
 #include "tui/pane.h"
 
-#define TABLE_COLUMNS_MAX 48
+#define TABLE_COLUMNS_MAX 56
 #define TABLE_CELL_BYTES  512
 /* A value for table_column.max_width: the column takes all the width that the other columns
  * leave. */

@@ -38,6 +38,11 @@ double totals_memory_percent(const struct node *n)
 			     (double)n->info.maxmemory_bytes);
 }
 
+bool totals_is_memory_short(const struct node *n)
+{
+	return n && maxmemory_warning_percent(n) > 0;
+}
+
 const char *totals_percent_text(double percent, char out[static UNITS_BYTES])
 {
 	if (percent > 999)
@@ -52,6 +57,9 @@ static void add_master(struct totals *t, const struct node *n)
 	add_figure(&t->ops, n->info.ops_per_sec);
 	add_figure(&t->clients, n->info.connected_clients);
 	add_figure(&t->keys, n->info.keys);
+	t->rates[RATE_CPU] = max_i64(t->rates[RATE_CPU], node_rate(n, RATE_CPU));
+	add_figure(&t->rates[RATE_ERRORS], node_rate(n, RATE_ERRORS));
+	add_figure(&t->rates[RATE_EVICTIONS], node_rate(n, RATE_EVICTIONS));
 	add_figure(&t->memory_bytes, n->info.used_memory_bytes);
 	if (totals_memory_percent(n) > totals_memory_percent(t->fullest))
 		t->fullest = n;
@@ -100,6 +108,7 @@ struct totals totals_now(const struct view_context *c)
 			   .clients = FACT_UNKNOWN,
 			   .keys = FACT_UNKNOWN,
 			   .memory_bytes = FACT_UNKNOWN,
+			   .rates = {FACT_UNKNOWN, FACT_UNKNOWN, FACT_UNKNOWN},
 			   .traffic_scale = traffic_scale(c->model, d)};
 
 	for (size_t i = 0; d && i < d->group_count; i++) {

@@ -15,6 +15,7 @@
 struct totals {
 	size_t masters, reporting; /* with fewer that report, the sums are lower bounds */
 	int64_t ops, clients, keys, memory_bytes;
+	int64_t rates[RATE_COUNT];  /* sums, but the CPU use of the busiest master */
 	const struct node *fullest; /* of the masters that have a maxmemory */
 	const struct node *busiest, *slowest;
 	double traffic_scale; /* the top of all servers' sparklines, so that they can be compared */
@@ -27,6 +28,8 @@ double totals_hit_percent(const struct view_context *c);
 const char *totals_bound(const struct totals *t);
 /* Returns the share of maxmemory that n counts as used; negative: it has none. n may be NULL. */
 double totals_memory_percent(const struct node *n);
+/* True if that share is near the limit, and n is no cache that makes room by itself. n may be NULL. */
+bool totals_is_memory_short(const struct node *n);
 /* Formats such a share, also far above a limit that was lowered. */
 const char *totals_percent_text(double percent, char out[static UNITS_BYTES]);
 /* True if a master with this traffic has several times the average of the other masters. */

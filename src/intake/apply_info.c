@@ -366,6 +366,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	clients_record_memory(n, f);
 	repeats_note(m, n, f);
 	pressure_observe(n, f, m->now_ms);
+	rates_observe(n, f, m->now_ms);
 	if (f->sentinel_tilt == 1 && (n->info.sentinel_tilt != 1 || n->tilt_seen_ms == 0))
 		n->tilt_seen_ms = m->now_ms;
 	/* A Sentinel that hung publishes +tilt before we listen again. */

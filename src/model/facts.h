@@ -286,6 +286,7 @@ struct certificate_facts {
 struct command_stat {
 	char name[COMMAND_NAME_BYTES]; /* as it is typed: "CLIENT LIST" */
 	int64_t calls, us;
+	int64_t refused, failed; /* errors before and while it ran; only the latter are calls. 0 before Redis 6.2 */
 	int64_t share; /* in the model: thousandths of the time since the commandstats before */
 };
 struct commands_facts {

@@ -140,6 +140,7 @@ libmodel_a_SOURCES += \
 	src/model/load/fsync_waits.c src/model/load/fsync_waits.h \
 	src/model/load/load.c src/model/load/load.h \
 	src/model/load/load_history.c src/model/load/load_history.h \
+	src/model/load/rates.c src/model/load/rates.h \
 	src/model/load/slow_calls.c src/model/load/slow_calls.h \
 	src/model/load/slow_log_facts.h
 

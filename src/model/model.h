@@ -25,6 +25,7 @@
 #include "model/events/event.h"
 #include "model/facts.h"
 #include "model/health/pressure.h"
+#include "model/load/rates.h"
 #include "model/observation.h"
 #include "model/plan/answer.h"
 #include "model/presence.h"
@@ -389,6 +390,7 @@ struct node {
 	struct node_denials denials;
 	struct node_surges surges;
 	struct node_pressure pressure;
+	struct node_rates rates;
 	struct load *load;            /* a master's: model/load/load.h; owned, else NULL */
 	struct load_past *load_past;  /* a master's, and of one that was: model/load/load_history.h; owned, else NULL */
 	struct node_settings *settings; /* model/node_settings.h; owned; NULL before the first reply */

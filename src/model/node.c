@@ -428,6 +428,7 @@ static void take_better_facts(struct node *keep, struct node *drop)
 		keep->phase = drop->phase;
 		keep->surges = drop->surges;
 		keep->pressure = drop->pressure;
+		keep->rates = drop->rates;
 		keep->mode_known = drop->mode_known;
 	}
 	if (keep->member == NULL && drop->member != NULL) {

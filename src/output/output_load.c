@@ -127,7 +127,8 @@ static json_t *commands_json(const struct node *n, int64_t now_ms)
 		return json_null();
 	list = json_array();
 	for (size_t i = 0; i < table.count && i < COMMANDS_LISTED; i++)
-		json_array_append_new(list, command_json(&table.rows[i]));
+		if (table.rows[i].per_second > 0 || table.rows[i].is_cause) /* else only refused */
+			json_array_append_new(list, command_json(&table.rows[i]));
 	return list;
 }
 

@@ -152,6 +152,23 @@ static void write_lag_bytes(struct metrics *w, const struct deployment *d, const
 	metric_value(w, lag.bytes);
 }
 
+/* The delay that the screens show. Without a master, or during a full resync, there is none. */
+static void write_lag_seconds(struct metrics *w, const struct deployment *d, const struct node *n,
+			      const void *arg)
+{
+	struct lag lag;
+
+	(void)arg;
+	if (n->is_sentinel || node_role(w->m, n) != ROLE_REPLICA)
+		return;
+	lag_shown_without_trend(w->m, n, &lag);
+	if (lag.syncing || lag.basis == LAG_BEST || lag.basis == LAG_BEHIND_BEST ||
+	    (lag.bytes != 0 && lag.delay_ms == FACT_UNKNOWN))
+		return;
+	metric_of_node(w, d, n);
+	metric_seconds(w, lag.bytes == 0 ? 0 : (double)lag.delay_ms / 1000);
+}
+
 static void write_lag_records(struct metrics *w, const struct deployment *d, const struct node *n,
 			      const void *arg)
 {
@@ -208,6 +225,9 @@ void output_metrics_servers(struct metrics *w)
 	metric_begin(w, "redoubt_replica_lag_bytes", "gauge",
 		     "Writes that a replica has not got yet");
 	each_node(w, write_lag_bytes, NULL);
+	metric_begin(w, "redoubt_replica_lag_seconds", "gauge",
+		     "Age of the oldest write that a replica lacks");
+	each_node(w, write_lag_seconds, NULL);
 	metric_begin(w, "redoubt_replica_lag_records", "gauge",
 		     "Replication lag of Dragonfly and Kvrocks");
 	each_node(w, write_lag_records, NULL);

@@ -100,7 +100,7 @@ static void put_memory(struct row *r)
 	double percent = totals_memory_percent(n);
 	const struct pane cell = take(r, meter);
 
-	meter_draw(&cell, percent / 100, STYLE_BAR);
+	meter_draw(&cell, percent / 100, totals_is_memory_short(n) ? STYLE_WARNING : STYLE_BAR);
 	r->x = pane_textf(r->p, 0, r->x + (meter > 0), -1, STYLE_STRONG, "%4s",
 			  totals_percent_text(percent, text));
 	if (r->is_wide)

@@ -202,6 +202,9 @@ static void sum_shards(struct topo_row *row, const struct view_context *c, const
 	row->clients = totals.clients;
 	row->memory_bytes = totals.memory_bytes;
 	row->memory_percent = totals_memory_percent(totals.fullest);
+	row->is_memory_short = totals_is_memory_short(totals.fullest);
+	for (enum rate rate = 0; rate < RATE_COUNT; rate++)
+		row->rates[rate] = totals.rates[rate];
 	text_format(row->version, sizeof(row->version), "-");
 	for (size_t i = 0; i < d->group_count; i++) {
 		lag_cells_find_worst(c, d->groups[i], &row->lag);

@@ -29,6 +29,7 @@ const struct legend_entry legend_entries[] = {
     {NULL, "███▌", "####", STYLE_BAR, "load, or a share of the time"},
     {NULL, "▁▃▅█ ⣀⣤⣶⣿", ".:-=+*#", STYLE_SPARK, "trend; the newest value is on the right"},
     {NULL, "■■■■·· 67 %", "####.. 67 %", STYLE_BAR, "used memory, as a share of maxmemory"},
+    {NULL, "■■■■■■ 94 %", "###### 94 %", STYLE_WARNING, "near maxmemory, where writes are refused"},
     {NULL, ">1.4k", NULL, STYLE_STRONG, "a total without the masters that do not reply"},
     {NULL, "━━━", "===", STYLE_CRITICAL, "below the graphs: an outage"},
     {NULL, "▲", "^", STYLE_STRONG, "below the graphs: a failover or switchover"},

@@ -1,5 +1,5 @@
-/* Lists the master's commands by their share of its time. The details show the selected command's
- * last ten minutes and its slow calls. */
+/* Lists the master's commands by their share of its time, and those that get errors. The details
+ * show the selected command's last ten minutes and its slow calls. */
 #include <string.h>
 
 #include "model/load/commandstats.h"
@@ -8,7 +8,7 @@
 #define TREND_MS    600000
 #define TREND_STEPS 60
 
-enum { GLYPH, NAME, SHARE, BAR, RATE, EACH, LONGEST, CLIENT, COLUMNS };
+enum { GLYPH, NAME, SHARE, BAR, RATE, REFUSED, FAILED, EACH, LONGEST, CLIENT, COLUMNS };
 
 static void paint_bar(void *owner, size_t row, const struct pane *cell)
 {
@@ -22,15 +22,17 @@ static const struct table_column columns[COLUMNS] = {
     [NAME] =
 	{.title = "command", .min_width = 9, .max_width = 25, .fits_content = true, .claims = true},
     [SHARE] = {.title = "time", .min_width = 6, .right = true},
-    [BAR] = {.title = "", .min_width = 8, .max_width = 16, .rank = 5, .paint = paint_bar},
-    [RATE] = {.title = "calls/s", .min_width = 8, .rank = 3, .right = true},
-    [EACH] = {.title = "each", .min_width = 7, .rank = 1, .right = true},
-    [LONGEST] = {.title = "longest", .min_width = 8, .rank = 4, .right = true},
+    [BAR] = {.title = "", .min_width = 8, .max_width = 16, .rank = 7, .paint = paint_bar},
+    [RATE] = {.title = "calls/s", .min_width = 8, .rank = 5, .right = true},
+    [REFUSED] = {.title = "refused/s", .min_width = 9, .rank = 1, .right = true},
+    [FAILED] = {.title = "failed/s", .min_width = 8, .rank = 2, .right = true},
+    [EACH] = {.title = "each", .min_width = 7, .rank = 3, .right = true},
+    [LONGEST] = {.title = "longest", .min_width = 8, .rank = 6, .right = true},
     [CLIENT] =
-	{.title = "client", .min_width = 10, .max_width = 48, .rank = 2, .fits_content = true},
+	{.title = "client", .min_width = 10, .max_width = 48, .rank = 4, .fits_content = true},
 };
-static const char *const column_names[] = {"command", "time",    "bar",    "calls",
-					   "each",    "longest", "client", NULL};
+static const char *const column_names[] = {"command", "time", "bar",     "calls",  "refused",
+					   "failed",  "each", "longest", "client", NULL};
 
 static const struct slow_call *newest_call(const struct node *n, const char *command)
 {
@@ -40,6 +42,15 @@ static const struct slow_call *newest_call(const struct node *n, const char *com
 		if (strcmp(log->calls[i].command, command) == 0)
 			return &log->calls[i];
 	return NULL;
+}
+
+/* A column without any error stays blank, which hides it. */
+static void put_errors(struct load_row *row, size_t column, double per_second)
+{
+	char text[UNITS_BYTES];
+
+	load_cell_number(row, column, per_second,
+			 per_second > 0 ? load_format_rate(per_second, text) : "");
 }
 
 static struct load_row *add_command(struct load_table *t, const struct node *n,
@@ -53,7 +64,10 @@ static struct load_row *add_command(struct load_table *t, const struct node *n,
 	load_cell_number(row, SHARE, c->share * 100, load_format_percent(c->share * 100, text));
 	load_cell_number(row, BAR, c->share, c->share >= 0.01 ? " " : "");
 	load_cell_number(row, RATE, c->per_second, load_format_rate(c->per_second, text));
-	load_cell_number(row, EACH, c->each_ms, load_format_time(c->each_ms * 1000, text));
+	put_errors(row, REFUSED, c->refused_per_second);
+	put_errors(row, FAILED, c->failed_per_second);
+	load_cell_number(row, EACH, c->each_ms,
+			 c->per_second > 0 ? load_format_time(c->each_ms * 1000, text) : "");
 	load_cell_text(row, CLIENT, "%s", c->client);
 	if (!call)
 		return row;
@@ -82,13 +96,16 @@ static void fill(struct load_table *t, const struct view_context *c, const struc
 	enum health health =
 	    slow_find(c->model, n, c->now_ms, &slow) ? slow.health : HEALTH_WARNING;
 
-	slow_commands_of(n, c->now_ms, &table);
+	slow_client_commands_of(n, c->now_ms, &table);
 	for (size_t i = 0; i < table.count; i++)
 		add_command(t, n, &table.rows[i])->health =
 		    table.rows[i].is_cause ? health : HEALTH_OK;
 	if (table.ms > 0)
 		text_format(t->extra, sizeof(t->extra), "over %s", units_age(table.ms + 500, took));
-	explain_empty(t, c, n);
+	if (table.ms > 0)
+		text_format(t->empty, sizeof(t->empty), "none besides those of monitoring");
+	else
+		explain_empty(t, c, n);
 }
 
 static void add_trend(const struct view_context *c, const struct node *n, const char *command,

@@ -75,6 +75,24 @@ static int64_t share_value(const struct view_context *c, const struct node *n)
 	return most == 0 ? VALUE_NONE : (int64_t)(totals_memory_percent(n) + 0.5);
 }
 
+static int64_t cpu_value(const struct view_context *c, const struct node *n)
+{
+	(void)c;
+	return said(n, DATA(n), node_rate(n, RATE_CPU));
+}
+
+static int64_t errors_value(const struct view_context *c, const struct node *n)
+{
+	(void)c;
+	return said_rounded(n, DATA(n), node_rate(n, RATE_ERRORS));
+}
+
+static int64_t evictions_value(const struct view_context *c, const struct node *n)
+{
+	(void)c;
+	return said_rounded(n, DATA(n), node_rate(n, RATE_EVICTIONS));
+}
+
 static int64_t hit_rate_value(const struct view_context *c, const struct node *n)
 {
 	(void)c;

@@ -24,6 +24,12 @@
 	  "time since the server started")                                                         \
 	X(COLUMN_OPS, "ops", "ops/s", INFO(7, 3, ops_per_sec, OF_ALL | ROUNDED, put_count),        \
 	  "commands per second")                                                                   \
+	X(COLUMN_CPU, "cpu", "cpu", NUMERIC(6, 7, cpu_value, put_percent),                         \
+	  "CPU use of the main thread")                                                            \
+	X(COLUMN_ERRORS, "errors", "err/s", NUMERIC(7, 7, errors_value, put_count),                \
+	  "error replies per second, without those to redoubt")                                    \
+	X(COLUMN_EVICTIONS, "evictions", "evict/s", NUMERIC(9, 11, evictions_value, put_count),    \
+	  "keys evicted per second")                                                               \
 	X(COLUMN_CLIENTS, "clients", "clients", INFO(9, 6, connected_clients, OF_ALL | ROUNDED, put_count), \
 	  "connected clients, without replicas")                                                   \
 	X(COLUMN_BLOCKED, "blocked", "blocked", INFO(9, 18, blocked_clients, ROUNDED, put_count),  \

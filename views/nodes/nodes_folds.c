@@ -7,6 +7,7 @@
 #include "base/hash.h"
 #include "base/mem.h"
 #include "base/port.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "views/nodes/node_cells.h"
@@ -141,7 +142,8 @@ static const char *state_of(const struct node_fold *fold, struct arena *texts, i
 
 static bool is_summed(enum node_column column)
 {
-	bool is_rate = column == COLUMN_OPS || column == COLUMN_INPUT || column == COLUMN_OUTPUT;
+	bool is_rate = column == COLUMN_OPS || column == COLUMN_INPUT || column == COLUMN_OUTPUT ||
+		       column == COLUMN_ERRORS || column == COLUMN_EVICTIONS;
 
 	return is_rate || column == COLUMN_CLIENTS || column == COLUMN_BLOCKED ||
 	       column == COLUMN_MEMORY || column == COLUMN_SLOTS;
@@ -163,6 +165,19 @@ static int64_t sum_of(const struct node_fold *fold, const struct view_context *c
 	return column == COLUMN_SLOTS || sum < 0 ? sum : units_calm(sum);
 }
 
+static int64_t busiest_of(const struct node_fold *fold, const struct view_context *c)
+{
+	int64_t most = FACT_UNKNOWN;
+
+	for (size_t i = 0; i < fold->count; i++) {
+		const struct node *n = model_node(c->model, fold->members[i].node_id);
+
+		if (node_answers(n))
+			most = max_i64(most, node_column_value(COLUMN_CPU, c, n));
+	}
+	return most;
+}
+
 void node_fold_add_row(struct topology *t, const struct view_context *c,
 		       const struct node_fold *fold, bool is_open)
 {
@@ -179,6 +194,9 @@ void node_fold_add_row(struct topology *t, const struct view_context *c,
 	row->clients = sum_of(fold, c, COLUMN_CLIENTS);
 	row->memory_bytes = sum_of(fold, c, COLUMN_MEMORY);
 	row->memory_percent = -1;
+	row->rates[RATE_CPU] = busiest_of(fold, c);
+	row->rates[RATE_ERRORS] = max_i64(sum_of(fold, c, COLUMN_ERRORS), FACT_UNKNOWN);
+	row->rates[RATE_EVICTIONS] = max_i64(sum_of(fold, c, COLUMN_EVICTIONS), FACT_UNKNOWN);
 	row->silent = row->clients < 0 && row->memory_bytes < 0;
 	row->cells = arena_alloc(row->texts, (t->more.count + 1) * sizeof(*row->cells));
 	for (size_t i = 0; i < t->more.count; i++)

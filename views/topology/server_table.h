@@ -23,6 +23,9 @@ enum table_part {
 	PART_BAR,
 	PART_OPS,
 	PART_TRAFFIC,
+	PART_CPU, /* these three are in the order of enum rate */
+	PART_ERRORS,
+	PART_EVICTIONS,
 	PART_MEMORY,
 	PART_METER,
 	PART_CLIENTS,
@@ -31,6 +34,8 @@ enum table_part {
 	PART_LAST_WORDS, /* the fleet has its words behind the figures */
 	TABLE_PARTS
 };
+
+#define TABLE_RATES_FROM 98 /* columns: the inside of a frame on a terminal of 100 */
 
 /* The layout of one frame. It points into itself, so do not copy it. */
 struct server_table {

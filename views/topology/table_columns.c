@@ -29,6 +29,19 @@ static const struct table_column all_columns[TABLE_PARTS] = {
     [PART_OPS] =
 	{.title = "ops/s", .min_width = 5, .rank = 2, .right = true, .sort = COLUMN_OPS + 1},
     [PART_TRAFFIC] = {.title = "", .min_width = 5, .max_width = 16, .rank = 7, .right = true},
+    [PART_CPU] = {.title = "cpu", .min_width = 5, .rank = 4, .right = true, .sort = COLUMN_CPU + 1},
+    [PART_ERRORS] = {.title = "err/s",
+		     .min_width = 5,
+		     .max_width = 6,
+		     .rank = 4,
+		     .right = true,
+		     .sort = COLUMN_ERRORS + 1},
+    [PART_EVICTIONS] = {.title = "evict/s",
+			.min_width = 7,
+			.max_width = 8,
+			.rank = 4,
+			.right = true,
+			.sort = COLUMN_EVICTIONS + 1},
     [PART_MEMORY] =
 	{.title = "memory", .min_width = 7, .rank = 3, .right = true, .sort = COLUMN_MEMORY + 1},
     [PART_METER] = {.title = "", .min_width = 5, .max_width = 10, .rank = 10, .right = true},
@@ -43,10 +56,21 @@ static const struct table_column all_columns[TABLE_PARTS] = {
 
 /* --- layout ----------------------------------------------------------------------------------- */
 
+/* Words need the room of a narrow table more. A wide one drops the lag in bytes first. */
+static void size_rates(struct server_table *s)
+{
+	if (s->width < TABLE_RATES_FROM) {
+		for (enum table_part part = PART_CPU; part <= PART_EVICTIONS; part++)
+			s->columns[part].min_width = 0;
+		return;
+	}
+	s->columns[PART_BYTES].rank = all_columns[PART_METER].rank + 1;
+}
+
 static void size_for_servers(struct server_table *s)
 {
 	const struct topology *t = s->topology;
-	int width = s->width, words = width < WIDE_COLUMNS ? STATE_WIDTH : width / 4;
+	int width = s->width, words = max_int(STATE_WIDTH, (width - 50) / 3);
 	int name = min_int(t->name_width, width < 70 ? width / 2 : width - BESIDE_NAME);
 	int lag = all_columns[PART_DELAY].min_width + 1;
 
@@ -82,7 +106,10 @@ static void size_for_masters(struct server_table *s)
 	s->columns[PART_REPLICAS].min_width = text_width(all_columns[PART_REPLICAS].title);
 	s->columns[PART_FAILOVER].min_width = text_width(all_columns[PART_FAILOVER].title);
 	s->columns[PART_BYTES].rank = all_columns[PART_UPTIME].rank;
-	s->columns[PART_WORDS].min_width = s->width < WIDE_COLUMNS ? 1 : s->width / 5;
+	s->columns[PART_BAR].max_width = min_int(s->columns[PART_BAR].max_width, LAG_BAR_COLUMNS);
+	s->columns[PART_TRAFFIC].max_width = 8;
+	s->columns[PART_WORDS].min_width =
+	    s->width < WIDE_COLUMNS ? 1 : min_int(s->width / 5, (s->width - 80) / 2);
 }
 
 static void size_for_fleet(struct server_table *s)
@@ -91,9 +118,9 @@ static void size_for_fleet(struct server_table *s)
 
 	for (size_t i = 0; i < sizeof(absent) / sizeof(absent[0]); i++)
 		s->columns[absent[i]].min_width = 0;
-	s->columns[PART_TRAFFIC].max_width = 8;
 	s->columns[PART_METER].rank = all_columns[PART_BYTES].rank;
-	s->columns[PART_LAST_WORDS].min_width = s->width < WIDE_COLUMNS ? 0 : s->width / 4;
+	s->columns[PART_LAST_WORDS].min_width =
+	    s->width < WIDE_COLUMNS ? 0 : min_int(s->width / 4, (s->width - 85) / 2);
 }
 
 /* Returns the part that draws a column of lag, or else PART_NAME. */
@@ -144,6 +171,7 @@ void server_table_lay_out(struct server_table *s, const struct topology *t,
 				  .count = TABLE_PARTS,
 				  .untitled = true,
 				  .descending = table_order_descends(t)};
+	size_rates(s);
 	size_for_servers(s);
 	if (t->form == FORM_FOLDED)
 		size_for_masters(s);
@@ -202,11 +230,29 @@ struct pane server_table_words(const struct server_table *s, const struct topo_r
 
 /* --- figures ---------------------------------------------------------------------------------- */
 
+static bool is_rate(enum table_part part)
+{
+	return part >= PART_CPU && part <= PART_EVICTIONS;
+}
+
+static const char *rate_text(const struct topo_row *row, enum table_part part,
+			     char out[static NODE_CELL_BYTES])
+{
+	int64_t value = row->rates[part - PART_CPU];
+
+	if (value < 0)
+		return "?";
+	return part == PART_CPU ? totals_percent_text((double)value, out)
+				: units_count(units_calm(value), out);
+}
+
 static const char *figure_text(const struct topo_row *row, enum table_part part,
 			       char out[static NODE_CELL_BYTES])
 {
 	if (part == PART_VERSION)
 		return row->version[0] ? row->version : "?";
+	if (is_rate(part))
+		return rate_text(row, part, out);
 	if (part == PART_MEMORY && row->memory_percent >= 0)
 		return totals_percent_text(row->memory_percent, out);
 	if (part == PART_UPTIME)
@@ -225,7 +271,20 @@ static enum style_role figure_style(const struct server_table *s, const struct t
 		return STYLE_STALE;
 	if (part == PART_OPS && row->role == ROLE_MASTER && totals_stands_out(&s->totals, row->ops))
 		return STYLE_STRONG;
+	if (part == PART_MEMORY && row->is_memory_short)
+		return STYLE_WARNING;
+	if (is_rate(part) && row->rates[part - PART_CPU] <= 0)
+		return STYLE_DIM;
+	if (part == PART_ERRORS)
+		return STYLE_STRONG;
 	return part >= PART_VERSION ? STYLE_DIM : STYLE_TEXT;
+}
+
+static enum style_role meter_style(const struct topo_row *row)
+{
+	if (row->stale)
+		return STYLE_STALE;
+	return row->is_memory_short ? STYLE_WARNING : STYLE_BAR;
 }
 
 static void draw_traffic(const struct server_table *s, const struct view_context *c,
@@ -257,7 +316,7 @@ static void draw_figure(const struct server_table *s, const struct view_context 
 		pane_text_right(cell, 0, 0, cell->width, figure_style(s, row, part),
 				figure_text(row, part, text));
 	} else if (row->memory_percent >= 0) {
-		meter_draw(cell, row->memory_percent / 100, row->stale ? STYLE_STALE : STYLE_BAR);
+		meter_draw(cell, row->memory_percent / 100, meter_style(row));
 	}
 }
 

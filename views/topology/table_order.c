@@ -7,9 +7,10 @@
 
 #define SHARES_FROM 1e15 /* a share of maxmemory sorts above any size */
 
-/* In the order of the key that sorts. */
+/* In the order of the key that sorts. The rates come last, since a narrow table lacks them. */
 static const enum node_column orders[] = {COLUMN_STATE,  COLUMN_DELAY,   COLUMN_OPS,
-					  COLUMN_MEMORY, COLUMN_CLIENTS, COLUMN_ADDRESS};
+					  COLUMN_MEMORY, COLUMN_CLIENTS, COLUMN_ADDRESS,
+					  COLUMN_CPU,    COLUMN_ERRORS,  COLUMN_EVICTIONS};
 
 static enum node_column order_of(const struct topology *t)
 {
@@ -118,6 +119,8 @@ static enum node_column next_order(const struct topology *t)
 	const enum node_column *ids = has_own ? t->more.ids : orders;
 	size_t count = has_own ? t->more.count : sizeof(orders) / sizeof(orders[0]);
 
+	if (!has_own && t->width < TABLE_RATES_FROM)
+		count -= RATE_COUNT;
 	for (size_t i = 0; i + 1 < count; i++)
 		if (ids[i] == order_of(t))
 			return ids[i + 1];

@@ -78,6 +78,8 @@ struct topo_row {
 	struct topo_chance chance;
 	struct master_marks marks;
 	int64_t uptime_s, clients, ops, memory_bytes;
+	int64_t rates[RATE_COUNT];
+	bool is_memory_short;
 	double memory_percent; /* negative: it has no maxmemory */
 	struct lag_cells lag;
 	const char **cells; /* the list of servers: a text for each of topology.more */

@@ -244,6 +244,9 @@ static void fill_values(struct topo_row *row, const struct view_context *c, cons
 
 	row->measured_id = n->id;
 	row->memory_percent = totals_memory_percent(n);
+	row->is_memory_short = totals_is_memory_short(n);
+	for (enum rate rate = 0; rate < RATE_COUNT; rate++)
+		row->rates[rate] = node_rate(n, rate);
 	row->uptime_s = said ? n->info.uptime_s : FACT_UNKNOWN;
 	row->clients = said ? n->info.connected_clients : FACT_UNKNOWN;
 	row->ops = said ? n->info.ops_per_sec : FACT_UNKNOWN;

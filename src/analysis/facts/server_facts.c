@@ -4,6 +4,7 @@
 #include "analysis/maintenance/host.h"
 #include "analysis/state/group_state.h"
 #include "analysis/state/server_state.h"
+#include "base/units.h"
 #include "model/clients/client_errors.h"
 #include "model/load/slow_calls.h"
 #include "model/sentinel/agreement.h"
@@ -112,10 +113,13 @@ static int64_t larger_replica_limit(const struct search *s)
 static void find_evictions(const struct search *s)
 {
 	const struct counter_growth *g = &s->n->pressure.evicted;
+	/* The table's figure, unless evictions are too rare for that. */
+	int64_t per_s = units_calm(node_rate(s->n, RATE_EVICTIONS));
 
 	if (counter_is_growing(g, s->now_ms))
-		add(s, SERVER_FACT_EVICTIONS, SERVER_FACT_CURRENT, g->per_minute)->replica_limit =
-		    larger_replica_limit(s);
+		add(s, SERVER_FACT_EVICTIONS, SERVER_FACT_CURRENT,
+		    per_s > 0 ? per_s * 60 : g->per_minute)
+		    ->replica_limit = larger_replica_limit(s);
 	else
 		add_undated(s, SERVER_FACT_EVICTIONS, s->n->info.evicted_keys);
 }

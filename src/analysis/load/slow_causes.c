@@ -8,7 +8,8 @@
 #include "analysis/health/health.h"
 #include "model/load/commandstats.h"
 
-#define FAR_MS 20
+#define FAR_MS       20
+#define COSTLY_SHARE 0.05 /* of the time; a few dashboards and Sentinels stay far below it */
 
 bool slow_survives_failover(enum problem_kind kind)
 {
@@ -277,6 +278,8 @@ static void fill_row(struct command_row *row, const struct load *l, const struct
 
 	*row = (struct command_row){.share = part_of(c->us, ms * 1000),
 				    .per_second = (double)c->calls * 1000 / (double)ms,
+				    .refused_per_second = (double)c->refused * 1000 / (double)ms,
+				    .failed_per_second = (double)c->failed * 1000 / (double)ms,
 				    .each_ms =
 					c->calls > 0 ? (double)c->us / 1000 / (double)c->calls : 0};
 	memcpy(row->name, c->name, sizeof(row->name));
@@ -302,11 +305,15 @@ static void put_cause_first(const struct load *l, struct command_table *t)
 		at++;
 	if (at == COMMAND_STATS_MAX)
 		at--;
+	const struct command_row recent = at < t->count ? t->rows[at] : (struct command_row){0};
+
 	t->count += at == t->count;
 	memmove(t->rows + 1, t->rows, at * sizeof(*t->rows));
 	fill_row(&t->rows[0], l, &c, l->reported.from_ms, l->reported.measured_ms);
 	t->rows[0].share =
 	    (double)slow_percent(l->reported.command_ms, l->reported.measured_ms) / 100;
+	t->rows[0].refused_per_second = recent.refused_per_second;
+	t->rows[0].failed_per_second = recent.failed_per_second;
 	t->rows[0].is_cause = true;
 	t->ms = t->ms > 0 ? t->ms : l->reported.measured_ms;
 }
@@ -323,4 +330,35 @@ void slow_commands_of(const struct node *n, int64_t now_ms, struct command_table
 	    (l->slow_ms != 0 ||
 	     (l->stalled_ms != 0 && now_ms - l->stalled_ms < SLOW_STALL_SHOWN_MS)))
 		put_cause_first(l, out);
+}
+
+static double error_rate(const struct command_row *row)
+{
+	return row->refused_per_second + row->failed_per_second;
+}
+
+static bool is_costly(const struct command_row *row)
+{
+	return row->is_cause || row->share >= COSTLY_SHARE;
+}
+
+void slow_client_commands_of(const struct node *n, int64_t now_ms, struct command_table *out)
+{
+	size_t count = 0;
+
+	slow_commands_of(n, now_ms, out);
+	for (size_t i = 0; i < out->count; i++) {
+		const struct command_row row = out->rows[i];
+		size_t at = count;
+
+		if (!is_costly(&row) && error_rate(&row) <= 0 && command_is_monitoring(row.name))
+			continue;
+		for (; at > 0 && !is_costly(&out->rows[at - 1]) &&
+		       error_rate(&out->rows[at - 1]) < error_rate(&row);
+		     at--)
+			out->rows[at] = out->rows[at - 1];
+		out->rows[at] = row;
+		count++;
+	}
+	out->count = count;
 }

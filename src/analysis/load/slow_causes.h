@@ -63,6 +63,7 @@ struct command_row {
 	char name[COMMAND_NAME_BYTES];
 	double share; /* the command's fraction of the master's time, 0 to 1 */
 	double per_second, each_ms;
+	double refused_per_second, failed_per_second; /* only failed commands count as calls */
 	/* Duration of the longest call in the slow log; 0: no entry in the measured period. */
 	int64_t longest_us;
 	/*
@@ -78,5 +79,10 @@ struct command_table {
 	int64_t ms; /* length of the measured period; 0: none yet */
 };
 void slow_commands_of(const struct node *n, int64_t now_ms, struct command_table *out);
+/*
+ * The same without monitoring commands, unless they are costly or get errors. Commands with errors
+ * follow the costly ones, so that a short list has both.
+ */
+void slow_client_commands_of(const struct node *n, int64_t now_ms, struct command_table *out);
 
 #endif

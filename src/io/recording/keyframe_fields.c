@@ -220,7 +220,7 @@ const struct state_record *const state_records[] = {
 	&state_record_slot_migration, &state_record_slot_heat, &state_record_certificate, &state_record_certificate_dates,
 	&state_record_load, &state_record_load_span, &state_record_load_detail, &state_record_load_log, &state_record_slow_call,
 	&state_record_command_use, &state_record_command_uses, &state_record_load_stop, &state_record_fsync_waits,
-	&state_record_command_stat,
+	&state_record_command_stat, &state_record_node_rates,
 	&state_record_knocks, &state_record_node_denials, &state_record_node_surges, &state_record_surge, &state_record_node_pressure,
 	&state_record_counter_growth, &state_record_streak,
 	&state_record_client_endpoint, &state_record_endpoint_spec, &state_record_destination,

@@ -87,7 +87,7 @@ extern const struct state_record state_record_sync, state_record_phase, state_re
     state_record_failover, state_record_view, state_record_member_view, state_record_duplicate_entry, state_record_node,
     state_record_series, state_record_refusal, state_record_link, state_record_member,
     state_record_fail_claim, state_record_claim_echo, state_record_slot_move, state_record_slot_migration, state_record_slot_heat,
-    state_record_knocks, state_record_node_pressure, state_record_counter_growth,
+    state_record_knocks, state_record_node_pressure, state_record_node_rates, state_record_counter_growth,
     state_record_node_denials, state_record_node_surges, state_record_surge, state_record_streak, state_record_error_run, state_record_culprit,
     state_record_clients, state_record_application, state_record_connection,
     state_record_load_past, state_record_load_point, state_record_past_stop,

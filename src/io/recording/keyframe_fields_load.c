@@ -12,17 +12,36 @@
 	 .size = sizeof(int64_t),                                                                  \
 	 .high = (max)},
 
+#define RATE_FACT(m, id, title)                                                                    \
+	{.name = (title),                                                                          \
+	 .members = #m,                                                                            \
+	 .type = STATE_INT,                                                                        \
+	 .offset = offsetof(struct node_rates, m) + (id) * sizeof(int64_t),                        \
+	 .size = sizeof(int64_t),                                                                  \
+	 .low = -STATE_LIMIT,                                                                      \
+	 .high = STATE_LIMIT,                                                                      \
+	 .fallback = FACT_UNKNOWN},
+#define X(id, title) RATE_FACT(counts, id, "count: " title) RATE_FACT(values, id, title)
+static const struct state_field fields_node_rates[] = {TIME(node_rates, from_ms),
+						       FIGURE(node_rates, own_errors),
+						       BOOL(node_rates, has_values), RATES(X)};
+#undef X
+RECORD_OF(node_rates, node_rates, NULL);
+
 static const struct state_field fields_command_stat[] = {
     TEXT(command_stat, name),
     INT(command_stat, calls, 0, COMMAND_FIGURE_MAX),
     INT(command_stat, us, 0, COMMAND_FIGURE_MAX),
+    INT(command_stat, refused, 0, COMMAND_FIGURE_MAX),
+    INT(command_stat, failed, 0, COMMAND_FIGURE_MAX),
     INT(command_stat, share, 0, 1000),
 };
 RECORD_OF(command_stat, command_stat, NULL);
 
 static const struct state_field fields_command_use[] = {
-    TEXT(command_use, name),    TIME(command_use, until_ms), FIGURE(command_use, ms),
-    FIGURE(command_use, calls), FIGURE(command_use, us),
+    TEXT(command_use, name),     TIME(command_use, until_ms), FIGURE(command_use, ms),
+    FIGURE(command_use, calls),  FIGURE(command_use, us),     FIGURE(command_use, refused),
+    FIGURE(command_use, failed),
 };
 RECORD_OF(command_use, command_use, NULL);
 
@@ -123,8 +142,8 @@ static const struct state_field fields_load[] = {
     SHORT_LIST(load, commands, command_count, command_stat, COMMAND_STATS_MAX),
     BOOL(load, commands_whole), TIME(load, commands_ms), TIME_AS("asked_ms", load, polled_ms),
     FACT(load, flush_calls), TIME(load, flushed_ms), BOOL(load, commands_due),
-    BOOL(load, had_long_calls), BOOL(load, had_scripts), RECORD_AS("stop", load, stall, load_stop),
-    RECORD(load, fsyncs, fsync_waits),
+    BOOL(load, was_refused), BOOL(load, had_long_calls), BOOL(load, had_scripts),
+    RECORD_AS("stop", load, stall, load_stop), RECORD(load, fsyncs, fsync_waits),
     /* NOLINTNEXTLINE(bugprone-sizeof-expression): the table wants the size of the pointer. */
     OPTIONAL(load, detail, load_detail), TIME(load, slow_ms), BOOL(load, begin_is_logged),
     TIME_AS("stopped_ms", load, stalled_ms), TIME(load, confirmed_ms), FIGURE(load, longest_ms),

@@ -721,6 +721,7 @@ static const struct state_field fields_node[] = {
 	RECORD(node, denials, node_denials),
 	RECORD(node, surges, node_surges),
 	RECORD(node, pressure, node_pressure),
+	RECORD(node, rates, node_rates),
 	OPTIONAL(node, load, load),
 	OPTIONAL(node, load_past, load_past),
 	OPTIONAL(node, settings, node_settings),

@@ -5,6 +5,9 @@
 #include "base/number.h"
 #include "model/clients/client_list.h"
 
+/* A refused command takes no time, but must not be the first to be dropped. */
+#define ERROR_COST_US 100
+
 static bool skip(const char **at, const char *end, const char *word)
 {
 	size_t len = strlen(word);
@@ -24,6 +27,17 @@ static bool parse_number(const char **at, const char *end, int64_t *out)
 	return number_parse(from, (size_t)(*at - from), 0, COMMAND_FIGURE_MAX, out);
 }
 
+/* Finds an optional field, such as ",failed_calls=". */
+static int64_t count_after(const char *name, const char *at, const char *end)
+{
+	int64_t count = 0;
+
+	for (; at < end; at++)
+		if (*at == ',' && skip(&at, end, name))
+			return parse_number(&at, end, &count) ? count : 0;
+	return 0;
+}
+
 /* Parses a line such as "cmdstat_keys:calls=21,usec=3831000,usec_per_call=...". */
 static bool parse_line(struct command_stat *c, const char *at, const char *end)
 {
@@ -37,6 +51,8 @@ static bool parse_line(struct command_stat *c, const char *at, const char *end)
 	    !parse_number(&at, end, &c->calls) || !skip(&at, end, ",usec=") ||
 	    !parse_number(&at, end, &c->us))
 		return false;
+	c->refused = count_after(",rejected_calls=", at, end);
+	c->failed = count_after(",failed_calls=", at, end);
 	command_display_name(c->name, name, (size_t)(colon - name));
 	return true;
 }
@@ -48,6 +64,11 @@ static void parse_calls(const char *prefix, const char *at, const char *end, int
 		*out = 0;
 }
 
+static double cost_of(const struct command_stat *c)
+{
+	return (double)c->us + ((double)c->refused + (double)c->failed) * ERROR_COST_US;
+}
+
 static void keep_if_costly(struct commands_facts *out, const struct command_stat *c)
 {
 	struct command_stat *cheapest = out->items;
@@ -57,9 +78,9 @@ static void keep_if_costly(struct commands_facts *out, const struct command_stat
 		return;
 	}
 	for (size_t i = 1; i < out->count; i++)
-		if (out->items[i].us < cheapest->us)
+		if (cost_of(&out->items[i]) < cost_of(cheapest))
 			cheapest = &out->items[i];
-	if (c->us > cheapest->us)
+	if (cost_of(c) > cost_of(cheapest))
 		*cheapest = *c;
 }
 

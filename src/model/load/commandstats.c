@@ -29,6 +29,7 @@ struct retention {
 	int64_t max_age_ms;
 	size_t commands;   /* the most commands stored per interval */
 	int64_t min_share; /* in thousandths of the interval */
+	bool keeps_errors; /* commands with errors are stored besides */
 };
 
 static void command_history_add(struct load_detail *d, const struct command_stat *delta,
@@ -69,6 +70,59 @@ bool command_forks(const char *name)
 	return is_one_of(name, forks);
 }
 
+/* Before Redis 7.0, commandstats have no subcommands. */
+bool command_is_monitoring(const char *name)
+{
+	static const char *const own[] = {"ACL",
+					  "ACL LIST",
+					  "ACL LOG",
+					  "ACL USERS",
+					  "AUTH",
+					  "CLIENT",
+					  "CLIENT LIST",
+					  "CLUSTER",
+					  "CLUSTER COUNTKEYSINSLOT",
+					  "CLUSTER GETSLOTMIGRATIONS",
+					  "CLUSTER INFO",
+					  "CLUSTER MIGRATION",
+					  "CLUSTER NODES",
+					  "CLUSTER SHARDS",
+					  "CLUSTER SLOT-STATS",
+					  "COMMAND",
+					  "COMMAND INFO",
+					  "COMMANDLOG GET",
+					  "CONFIG",
+					  "CONFIG GET",
+					  "FUNCTION STATS",
+					  "HELLO",
+					  "INFO",
+					  "PING",
+					  "PUBSUB",
+					  "PUBSUB NUMSUB",
+					  "QUIT",
+					  "RESET",
+					  "ROLE",
+					  "SLOWLOG",
+					  "SLOWLOG GET",
+					  NULL};
+
+	return is_one_of(name, own);
+}
+
+/*
+ * True if the command's errors since the last reply may be redoubt's own. A login is not among
+ * them, because redoubt's connection is older than that reply.
+ */
+static bool may_have_own_errors(const struct load *l, const char *name)
+{
+	return l->was_refused && command_is_monitoring(name) && strcmp(name, "AUTH") != 0;
+}
+
+static bool has_errors(const struct command_stat *c)
+{
+	return c->refused > 0 || c->failed > 0;
+}
+
 static struct command_stat delta_of(const struct load *l, const struct command_stat *now)
 {
 	struct command_stat delta = *now;
@@ -76,13 +130,21 @@ static struct command_stat delta_of(const struct load *l, const struct command_s
 
 	while (i < l->command_count && strcmp(l->commands[i].name, now->name) != 0)
 		i++;
+	/* A command that a complete list lacks had never been sent. */
+	bool has_baseline =
+	    i < l->command_count || (l->commands_whole && l->command_count < COMMAND_STATS_MAX);
+
 	if (i < l->command_count) {
+		delta.refused = load_clamp(delta.refused - l->commands[i].refused);
+		delta.failed = load_clamp(delta.failed - l->commands[i].failed);
 		delta.calls -= l->commands[i].calls;
 		delta.us -= l->commands[i].us;
 		delta.share = l->commands[i].share;
 	} else if (!l->commands_whole && now->us < LOAD_COMMAND_LEAST_US) {
 		delta.calls = 0;
 	}
+	if (has_errors(&delta) && (!has_baseline || may_have_own_errors(l, now->name)))
+		delta.refused = delta.failed = 0;
 	delta.calls = load_clamp(delta.calls);
 	delta.us = delta.calls > 0 ? load_clamp(delta.us) : 0;
 	return delta;
@@ -102,7 +164,7 @@ static void measure(const struct load *l, const struct commands_facts *f, struct
 
 		if (strcmp(c.name, "EXEC") == 0)
 			out->transactions = c;
-		else if (c.calls > 0)
+		else if (c.calls > 0 || has_errors(&c))
 			out->items[out->count++] = c;
 	}
 	qsort(out->items, out->count, sizeof(*out->items), by_time);
@@ -122,7 +184,7 @@ static struct command_stat heaviest(const struct stats_delta *g)
 	for (size_t i = 0; i < g->count; i++)
 		if (has_long_calls(&g->items[i]) && g->items[i].us * 3 > g->items[0].us)
 			return g->items[i];
-	return g->items[0];
+	return g->items[0].calls > 0 ? g->items[0] : (struct command_stat){0};
 }
 
 /*
@@ -308,7 +370,7 @@ void commandstats_observe(const struct model *m, const struct observation *obs, 
 		load_obtain_detail(l, now_ms);
 	if (l->commands_ms != 0)
 		apply_delta(m, l, &g, &top);
-	l->stall.is_open = false;
+	l->stall.is_open = l->was_refused = false;
 	l->commands_ms = now_ms;
 	count_flushes(l, obs->u.commands, now_ms);
 	store_commands(l, obs->u.commands, g.ms, l->detail != NULL);
@@ -316,7 +378,7 @@ void commandstats_observe(const struct model *m, const struct observation *obs, 
 
 /* --- the last ten seconds and ten minutes ----------------------------------------------------- */
 
-static const struct retention recent = {0, 11000, 32, 0}, past = {10000, 600000, 4, 5};
+static const struct retention recent = {0, 11000, 32, 0, true}, past = {10000, 600000, 4, 5, false};
 /*
  * Unless it is on screen, a busy master's commandstats are polled every 6 s, an idle one's every
  * minute.
@@ -403,11 +465,17 @@ static void add_to_history(struct command_uses *list, const struct retention *k,
 {
 	size_t header = extend(list, k, now_ms, ms);
 
-	for (size_t i = 0; i < count && i < k->commands && delta[i].us >= k->min_share * ms; i++) {
+	for (size_t i = 0; i < count; i++) {
+		bool is_costly = i < k->commands && delta[i].us >= k->min_share * ms;
+
+		if (!is_costly && !(k->keeps_errors && has_errors(&delta[i])))
+			continue;
 		struct command_use *u = row_of(list, header, delta[i].name);
 
 		u->calls = load_clamp(u->calls + delta[i].calls);
 		u->us = load_clamp(u->us + delta[i].us);
+		u->refused = load_clamp(u->refused + delta[i].refused);
+		u->failed = load_clamp(u->failed + delta[i].failed);
 	}
 	drop_old(list, k, now_ms);
 }
@@ -439,6 +507,8 @@ static size_t add_use(struct command_stat *sums, size_t count, const struct comm
 	memcpy(sum.name, u->name, sizeof(sum.name));
 	sum.calls += u->calls;
 	sum.us += u->us;
+	sum.refused += u->refused;
+	sum.failed += u->failed;
 	for (; at > 0 && sums[at - 1].us < sum.us; at--)
 		sums[at] = sums[at - 1];
 	sums[at] = sum;

@@ -24,10 +24,12 @@ bool command_is_script(const char *name);
 bool command_takes_keys(const char *name);
 /* True for commands such as BGSAVE, whose time in commandstats includes a fork. */
 bool command_forks(const char *name);
+/* True for the commands with which redoubt connects and polls, as Sentinels and exporters do. */
+bool command_is_monitoring(const char *name);
 
 /*
- * Sums each command's calls and time over about the last ten seconds. The command with the most
- * time comes first. Returns the number of commands, and sets *ms to the length of the period.
+ * Sums each command's calls, time and errors over about the last ten seconds. The command with the
+ * most time comes first. Returns the number of commands, and sets *ms to the length of the period.
  */
 size_t command_history_recent(const struct load *l, int64_t now_ms,
 			      struct command_stat out[static COMMAND_STATS_MAX], int64_t *ms);

@@ -94,7 +94,7 @@ struct load_stop {
 struct command_use {
 	char name[COMMAND_NAME_BYTES];
 	int64_t until_ms, ms;
-	int64_t calls, us;
+	int64_t calls, us, refused, failed;
 };
 
 #define LOAD_USES_MAX 400
@@ -193,6 +193,7 @@ struct load {
 	int64_t commands_ms; /* when the last commandstats reply arrived; 0: none yet */
 	int64_t polled_ms;   /* time of the last reply or error to INFO commandstats */
 	bool commands_due;
+	bool was_refused; /* redoubt itself got an error since the last commandstats reply */
 	int64_t flush_calls, flushed_ms; /* FLUSHALL and FLUSHDB; when that count last changed */
 	/* Between the last two commandstats replies, a command averaged 10 ms or more per call. */
 	bool had_long_calls;

@@ -70,6 +70,35 @@ static void sentinel_deployment_exports_only_known_values(void **state)
 	world_end(&w);
 }
 
+/* The master writes 1,000 bytes a second. One replica keeps up, and the other stands still. */
+static void replica_lag_is_exported_in_seconds(void **state)
+{
+	struct world w = listed_world();
+	const char *series =
+	    "redoubt_replica_lag_seconds{deployment=\"mymaster\",instance=\"127.0.0.1:21003\"} ";
+	char replicas[200], *text;
+
+	(void)state;
+	for (int offset = 6000; offset <= 11000; offset += 1000) {
+		tick(&w, 1000);
+		snprintf(replicas, sizeof(replicas),
+			 "slave0:ip=127.0.0.1,port=21002,state=online,offset=%d,lag=0\r\n" LISTED(
+			     1, 21003, 5000),
+			 offset);
+		info_master(&w, 21001, offset, replicas);
+		info_replica(&w, 21002, 21001, offset);
+		info_replica(&w, 21003, 21001, 5000);
+	}
+	text = metrics(&w);
+	assert_has(
+	    text,
+	    "redoubt_replica_lag_seconds{deployment=\"mymaster\",instance=\"127.0.0.1:21002\"} 0");
+	assert_has(text, series);
+	assert_in_range((int)strtod(strstr(text, series) + strlen(series), NULL), 4, 6);
+	free(text);
+	world_end(&w);
+}
+
 static void deployments_with_same_name_get_distinct_labels(void **state)
 {
 	struct world w = world_new();
@@ -192,6 +221,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(sentinel_deployment_exports_only_known_values),
+	    cmocka_unit_test(replica_lag_is_exported_in_seconds),
 	    cmocka_unit_test(deployments_with_same_name_get_distinct_labels),
 	    cmocka_unit_test(failover_metrics_ignore_attempt_of_unelected_sentinel),
 	    cmocka_unit_test(unresolvable_nodes_produce_no_duplicate_series),

@@ -5,7 +5,9 @@
 #include "tests/unit/helpers/findings.h"
 
 #include "analysis/load/hot_shard.h"
+#include "analysis/load/slow_causes.h"
 #include "analysis/load/slow_clients.h"
+#include "model/load/commandstats.h"
 #include "analysis/load/stalls.h"
 #include "io/redis/command_stats.h"
 #include "analysis/status_line/headline.h"
@@ -323,6 +325,116 @@ static void shard_stall_is_compared_with_node_timeout(void **state)
 	world_end(&s.w);
 }
 
+/* --- rates and errors ------------------------------------------------------------------------- */
+
+static void reply_counters(struct world *w, int commands, int cpu_ms, int errors, int evicted)
+{
+	struct observation o = observe(w, ASK_INFO, id_at(w, MASTER));
+	struct info_facts facts = {0};
+	char text[600];
+
+	snprintf(text, sizeof(text),
+		 INFO_HEAD "role:master\r\ntotal_commands_processed:%d\r\n"
+			   "used_cpu_sys_main_thread:0.0\r\nused_cpu_user_main_thread:%f\r\n"
+			   "total_error_replies:%d\r\nevicted_keys:%d\r\n",
+		 "standalone", MASTER, commands, cpu_ms / 1000., errors, evicted);
+	assert_true(info_parse(&facts, text, strlen(text)));
+	o.u.info = &facts;
+	apply(w, &o);
+	info_done(&facts);
+}
+
+static void refuse_redoubt(struct world *w)
+{
+	struct observation o = observe(w, ASK_CONFIG, id_at(w, MASTER));
+
+	o.answer = ANSWER_REFUSED;
+	o.error = ERROR_NOPERM;
+	o.text = "NOPERM";
+	apply(w, &o);
+}
+
+static void assert_rates(const struct world *w, int64_t cpu, int64_t errors, int64_t evictions)
+{
+	assert_int_equal(node_rate(node_at(w, MASTER), RATE_CPU), cpu);
+	assert_int_equal(node_rate(node_at(w, MASTER), RATE_ERRORS), errors);
+	assert_int_equal(node_rate(node_at(w, MASTER), RATE_EVICTIONS), evictions);
+}
+
+static void rates_leave_out_own_errors_and_survive_a_reset(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	reply_counters(&w, 10, 1000, 500, 70);
+	assert_rates(&w, FACT_UNKNOWN, FACT_UNKNOWN, FACT_UNKNOWN);
+	tick(&w, 1000);
+	for (int i = 0; i < 4; i++)
+		refuse_redoubt(&w);
+	reply_counters(&w, 20, 1250, 514, 100);
+	assert_rates(&w, 25, 10, 30);
+	tick(&w, 3000);
+	reply_counters(&w, 20, 1250, 514, 100); /* as a brief INFO leaves them */
+	assert_rates(&w, 25, 10, 30);
+	tick(&w, 1000);
+	reply_counters(&w, 30, 3250, 514, 140);
+	assert_rates(&w, 50, 0, 10);
+	tick(&w, 1000);
+	reply_counters(&w, 1, 3300, 0, 0);
+	assert_rates(&w, FACT_UNKNOWN, FACT_UNKNOWN, FACT_UNKNOWN);
+	world_end(&w);
+}
+
+/* Each second, KEYS is costly, SET is refused, INCR fails, and CONFIG GET is refused. */
+static void reply_commands(struct world *w, int seconds)
+{
+	struct observation o = observe(w, ASK_COMMANDS, id_at(w, MASTER));
+	struct commands_facts facts;
+	char text[600];
+
+	snprintf(
+	    text, sizeof(text),
+	    "cmdstat_info:calls=%d,usec=%d00,usec_per_call=1,rejected_calls=0,failed_calls=0\r\n"
+	    "cmdstat_get:calls=%d,usec=%d0,usec_per_call=1,rejected_calls=0,failed_calls=0\r\n"
+	    "cmdstat_keys:calls=%d,usec=%d00000\r\n"
+	    "cmdstat_set:calls=0,usec=0,usec_per_call=0,rejected_calls=%d00,failed_calls=0\r\n"
+	    "cmdstat_incr:calls=%d0,usec=%d,usec_per_call=1,rejected_calls=0,failed_calls=%d0\r\n"
+	    "cmdstat_config|get:calls=0,usec=0,usec_per_call=0,rejected_calls=%d,failed_calls="
+	    "0\r\n",
+	    seconds, seconds, seconds, seconds, seconds, seconds, seconds, seconds, seconds,
+	    seconds, seconds);
+	command_stats_parse(&facts, text, strlen(text));
+	o.arg = COMMANDSTATS_KEEP_ALL;
+	o.u.commands = &facts;
+	apply(w, &o);
+}
+
+static void commands_with_errors_are_listed_without_redoubts_own(void **state)
+{
+	static const char *const names[] = {"KEYS", "SET", "INCR", "GET"};
+	struct world w = listed_world();
+	struct command_table t;
+
+	(void)state;
+	reply_counters(&w, 10, 1000, 0, 0);
+	reply_commands(&w, 50);
+	tick(&w, 1000);
+	refuse_redoubt(&w);
+	reply_commands(&w, 51);
+	slow_client_commands_of(node_at(&w, MASTER), w.now, &t);
+	assert_int_equal(t.count, 4);
+	for (size_t i = 0; i < t.count; i++)
+		assert_string_equal(t.rows[i].name, names[i]);
+	assert_int_equal((int)(t.rows[1].refused_per_second + 0.5), 100);
+	assert_int_equal((int)(t.rows[2].failed_per_second + 0.5), 10);
+
+	tick(&w, 1000);
+	reply_commands(&w, 52); /* this refusal is another client's */
+	slow_client_commands_of(node_at(&w, MASTER), w.now, &t);
+	assert_string_equal(t.rows[3].name, "CONFIG GET");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -336,6 +448,8 @@ int main(void)
 	    cmocka_unit_test(hot_shard_advice_names_client),
 	    cmocka_unit_test(many_small_replies_are_reported_as_hot_shard),
 	    cmocka_unit_test(shard_stall_is_compared_with_node_timeout),
+	    cmocka_unit_test(rates_leave_out_own_errors_and_survive_a_reset),
+	    cmocka_unit_test(commands_with_errors_are_listed_without_redoubts_own),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -204,7 +204,7 @@ static void test_sort_by_state_is_worst_first(void **state)
 	w.now += 12000;
 	c = context(&w);
 	assert_true(nodes_view.sort(v, "state"));
-	char *frame = draw(v, &c, 20, 120, false);
+	char *frame = draw(v, &c, 20, 130, false);
 	assert_has(line_of(frame, 2), "21003");
 	assert_has(line_of(frame, 2), "down 12 s");
 	assert_has(line_of(frame, 2), "4.9 kB"); /* its lag does not yield to the reason */
