@@ -302,20 +302,56 @@ static bool can_unfold(const struct choice *c, const struct entry *last)
 	return !last->failover->over || wanted <= c->rows_left;
 }
 
+/* A lost host fails over several masters at once. Each outcome matters more than the steps of one. */
+static void choose_concurrent_outcomes(struct choice *c, const struct failover_record *last)
+{
+	for (struct entry *entry = c->entries; entry < c->entries + c->count; entry++)
+		if (entry->is_outcome &&
+		    (entry->failover == last || entry->event->mono_ms > failover_begin_ms(last)))
+			choose(c, entry);
+}
+
 /* Returns the last failover if its steps get rows of their own; else NULL. */
 static const struct failover_record *choose_last_failover(struct choice *c, int64_t now_ms)
 {
 	const struct entry *last = last_failover_step(c, now_ms);
-	bool unfolds = last && can_unfold(c, last);
 
-	for (struct entry *entry = c->entries; last && entry < c->entries + c->count; entry++)
-		if (entry->failover == last->failover &&
-		    (unfolds ? entry->is_milestone : entry->is_outcome))
+	if (!last)
+		return NULL;
+	choose_concurrent_outcomes(c, last->failover);
+	if (!can_unfold(c, last))
+		return NULL;
+	for (struct entry *entry = c->entries; entry < c->entries + c->count; entry++)
+		if (entry->failover == last->failover && entry->is_milestone)
 			choose(c, entry);
-	for (struct entry *entry = c->entries; unfolds && entry < last; entry++)
+	for (struct entry *entry = c->entries; entry < last; entry++)
 		if (!entry->failover)
 			choose(c, entry);
-	return unfolds ? last->failover : NULL;
+	return last->failover;
+}
+
+/* Returns the newest milestone of f that has no row; or NULL. */
+static struct entry *hidden_milestone(struct choice *c, const struct failover_record *f)
+{
+	for (struct entry *entry = c->entries; entry < c->entries + c->count; entry++)
+		if (entry->failover == f && entry->is_milestone && !entry->is_chosen)
+			return entry;
+	return NULL;
+}
+
+/* Sentinels report a promotion twice. The second report gives its row to a hidden milestone. */
+static void merge_promotions(struct choice *c, struct entry *outcome)
+{
+	struct entry *hidden = hidden_milestone(c, outcome->failover);
+
+	for (struct entry *first = outcome + 1; hidden && first < hidden; first++) {
+		if (first->failover != outcome->failover || !first->is_milestone ||
+		    !is_promotion(first->failover, first->event))
+			continue;
+		outcome->is_chosen = outcome->is_outcome = false;
+		hidden->is_chosen = first->is_outcome = true;
+		return;
+	}
 }
 
 void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64_t seen_ms,
@@ -344,15 +380,22 @@ void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64
 		    entry->event->mono_ms > seen_ms && has_own_row(&c, entry))
 			choose(&c, entry);
 	for (entry = c.entries; entry < end && c.rows_left > 0; entry++)
-		if (has_own_row(&c, entry) || entry->failover == unfolded)
+		if (entry->is_milestone || has_own_row(&c, entry) || entry->failover == unfolded)
 			choose(&c, entry);
+	for (entry = c.entries; entry < end; entry++)
+		choose(&c, entry);
+	for (entry = c.entries; entry < end; entry++)
+		if (entry->is_chosen && entry->is_outcome && entry->failover != unfolded)
+			merge_promotions(&c, entry);
 	out->count = 0;
 	for (size_t i = c.count; i-- > 0;) {
 		entry = &c.entries[i];
 		if (!entry->is_chosen)
 			continue;
 		out->seqs[out->count] = entry->event->seq;
-		out->folded[out->count++] =
-		    entry->is_outcome && entry->failover != unfolded ? entry->failover : NULL;
+		bool is_folded = entry->is_outcome && entry->failover != unfolded &&
+				 hidden_milestone(&c, entry->failover);
+
+		out->folded[out->count++] = is_folded ? entry->failover : NULL;
 	}
 }

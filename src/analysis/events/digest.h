@@ -17,8 +17,8 @@ struct digest {
 
 /*
  * Fills `rows` rows, for one deployment or with 0 for all. The last row is always the newest event
- * that matters. A failover has a row for each milestone while it runs, and afterwards as long as
- * newer events leave room; then it folds into one. Faults that last, and critical events after
+ * that matters. A failover has a row for each milestone as long as newer events leave room; then its
+ * outcome stands for the milestones that are left out. Faults that last, and critical events after
  * seen_ms, stay in sight. redoubt's own bookkeeping is left out.
  */
 void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64_t seen_ms,

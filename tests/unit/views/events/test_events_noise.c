@@ -170,6 +170,10 @@ static void a_newer_event_folds_the_failover(void **state)
 	w.now += 6000;
 	message(&w, 26002, "+reset-master", ABOUT_MASTER);
 	assert_int_equal(on_dashboard(&w, "+reset-master"), 1);
+	assert_int_equal(on_dashboard(&w, "+sdown") + on_dashboard(&w, "+odown"), 2);
+	assert_int_equal(on_dashboard(&w, "+promoted-slave 21002 replaced 21001"), 1);
+	message(&w, 26002, "+tilt", "#tilt mode entered");
+	message(&w, 26002, "-tilt", "#tilt mode exited");
 	assert_int_equal(on_dashboard(&w, "21002 replaced 21001"), 1);
 	assert_int_equal(on_dashboard(&w, "+odown") + on_dashboard(&w, "+promoted-slave"), 0);
 
