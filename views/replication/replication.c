@@ -12,7 +12,7 @@
 #define ID_NOTE      ((uint64_t)2 << 32)
 #define ID_NONE      ((uint64_t)3 << 32)
 #define GRAPHS_WIDTH 50
-#define SHARED_FROM  26 /* rows from which a table that scrolls leaves a third to the graphs */
+#define SHARED_FROM  15 /* rows from which even a table that scrolls leaves room for one graph */
 
 static struct replication *replication_of(const struct view *v)
 {
@@ -191,31 +191,19 @@ static int replication_graph_rows(const struct replication *r, const struct pane
 {
 	int spare = p->height - 1 - (int)r->count;
 
-	if (p->height >= SHARED_FROM && spare < p->height / 3)
-		spare = p->height / 3;
-	return r->replicas > 0 && p->width >= GRAPHS_WIDTH && lag_graphs_fitting(spare - 1) > 0 ? spare : 0;
+	if (p->height >= SHARED_FROM && spare <= LAG_GRAPHS_LEAST)
+		spare = LAG_GRAPHS_LEAST + 1;
+	return r->replicas > 0 && p->width >= GRAPHS_WIDTH && spare > LAG_GRAPHS_LEAST ? spare : 0;
 }
 
-/* Divides the replicas into pages of graphs, and draws the page of the selection. */
 static void draw_graphs(const struct replication *r, const struct view_context *c, const struct pane *p)
 {
 	struct pane below = pane_sub(p, 1, 0, p->height - 1, p->width);
-	int most = lag_graphs_fitting(below.height), count = 0;
-	uint32_t ids[LAG_GRAPHS_MAX];
 
-	for (size_t i = 0, last = 0; most > 0 && i < r->count; i++) {
-		if (r->rows[i].heading || r->rows[i].note)
-			continue;
-		if (count == most && last >= r->view.list.selected)
-			break;
-		count %= most;
-		ids[count++] = r->rows[i].node_id;
-		last = i;
-	}
 	for (int x = 0; x < p->width; x++)
 		pane_glyph(p, 0, x, STYLE_BORDER, GLYPH_TREE_DASH);
 	pane_text(p, 0, 1, -1, STYLE_DIM, " lag over time ");
-	lag_graphs_draw(&below, c, ids, count);
+	lag_graphs_draw(&below, c, r);
 }
 
 static void replication_draw(struct view *v, const struct view_context *c, const struct pane *p,

@@ -1,16 +1,103 @@
 /* The lag of replicas over time, below the table. */
+#include "analysis/health/liveness.h"
+#include "base/number.h"
 #include "views/replication/replication_private.h"
 #include "views/series_graph.h"
 
 #define GRAPH_ROWS_MIN 3    /* the title, and two rows of the graph */
 #define NOTABLE_MS     1000 /* a lower peak is not named */
+#define GRAPHS_MAX     20
 
-int lag_graphs_fitting(int height)
+/* --- which replicas get a graph --------------------------------------------------------------- */
+
+struct choice {
+	const struct node *nodes[GRAPHS_MAX];
+	int64_t ranks[GRAPHS_MAX]; /* descending */
+	int count, most;
+};
+
+static const struct node *replica_at(const struct replication *r, const struct model *m, size_t row)
 {
-	int count = (height - 1) / GRAPH_ROWS_MIN; /* they share the time axis */
-
-	return count < LAG_GRAPHS_MAX ? count : LAG_GRAPHS_MAX;
+	return row < r->count && !r->rows[row].heading ? model_node(m, r->rows[row].node_id) : NULL;
 }
+
+static bool is_chosen(const struct choice *choice, const struct node *n)
+{
+	for (int i = 0; i < choice->count; i++)
+		if (choice->nodes[i] == n)
+			return true;
+	return false;
+}
+
+/* If there is no room, it displaces a replica of a lower rank. */
+static void choose(struct choice *choice, const struct node *n, int64_t rank)
+{
+	int at = choice->count;
+
+	if (!n || is_chosen(choice, n))
+		return;
+	for (; at > 0 && choice->ranks[at - 1] < rank; at--)
+		if (at < choice->most) {
+			choice->nodes[at] = choice->nodes[at - 1];
+			choice->ranks[at] = choice->ranks[at - 1];
+		}
+	if (at == choice->most)
+		return;
+	choice->nodes[at] = n;
+	choice->ranks[at] = rank;
+	choice->count = min_int(choice->count + 1, choice->most);
+}
+
+/* The binary magnitude of the lag in seconds, so that similar lags do not keep changing places. */
+static int64_t rank_of(const struct view_context *c, const struct node *n)
+{
+	struct lag lag;
+	int64_t rank = 0;
+
+	lag_shown_without_trend(c->model, n, &lag);
+	for (int64_t ms = lag.delay_ms; ms >= NOTABLE_MS; ms /= 2)
+		rank++;
+	return node_is_down(c->model, n) && n->link.state != LINK_SILENT ? 0 : rank;
+}
+
+/* The first row of the selection's page, if the replicas are divided into pages of `most`. */
+static size_t page_start(const struct replication *r, const struct model *m, int most)
+{
+	size_t start = 0;
+	int count = 0;
+
+	for (size_t i = 0; i < r->count; i++) {
+		if (!replica_at(r, m, i) || r->rows[i].note)
+			continue;
+		if (count++ % most == 0)
+			start = i;
+		if (i >= r->view.list.selected)
+			break;
+	}
+	return start;
+}
+
+static void choose_replicas(struct choice *choice, const struct view_context *c,
+			    const struct replication *r)
+{
+	const struct node *selected = replica_at(r, c->model, r->view.list.selected);
+
+	for (size_t i = 0; i < r->count; i++) {
+		const struct node *n = replica_at(r, c->model, i);
+		int64_t rank = n ? rank_of(c, n) : 0;
+
+		if (rank > 0)
+			choose(choice, n, rank);
+	}
+	for (size_t i = page_start(r, c->model, choice->most); i < r->count; i++)
+		choose(choice, replica_at(r, c->model, i), 0);
+	for (size_t i = 0; i < r->count; i++)
+		choose(choice, replica_at(r, c->model, i), 0);
+	if (selected && !is_chosen(choice, selected))
+		choice->nodes[choice->count - 1] = selected;
+}
+
+/* --- drawing ---------------------------------------------------------------------------------- */
 
 static void draw_replica(const struct pane *p, const struct view_context *c, const struct node *n,
 			 const struct time_axis *axis, bool shows_axis)
@@ -57,19 +144,21 @@ static bool has_nothing_to_draw(const struct node *n, const struct time_axis *ax
 	return !node_answers(n) && series_graph_is_empty(&graph);
 }
 
-void lag_graphs_draw(const struct pane *p, const struct view_context *c, const uint32_t *node_ids,
-		     int count)
+void lag_graphs_draw(const struct pane *p, const struct view_context *c,
+		     const struct replication *r)
 {
-	const struct node *nodes[LAG_GRAPHS_MAX];
+	/* The graphs share the time axis. */
+	struct choice choice = {.most = min_int((p->height - 1) / GRAPH_ROWS_MIN, GRAPHS_MAX)};
+	const struct node **nodes = choice.nodes;
 	struct time_axis axis = {0};
-	int found = 0, drawn = 0, y = 0;
+	int drawn = 0, y = 0;
 
-	for (int i = 0; i < count; i++) {
-		nodes[found] = model_node(c->model, node_ids[i]);
-		if (nodes[found])
-			time_axis_include(&axis, c, nodes[found++]);
-	}
-	for (int i = 0; i < found; i++) {
+	if (choice.most <= 0)
+		return;
+	choose_replicas(&choice, c, r);
+	for (int i = 0; i < choice.count; i++)
+		time_axis_include(&axis, c, nodes[i]);
+	for (int i = 0; i < choice.count; i++) {
 		if (!has_nothing_to_draw(nodes[i], &axis)) {
 			nodes[drawn++] = nodes[i];
 			continue;

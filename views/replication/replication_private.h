@@ -62,9 +62,9 @@ void replication_lay_out(struct repl_drawing *d, struct list *l, int height, int
 bool replication_has_words(const struct repl_drawing *d);
 
 /* --- replication_graphs.c --- */
-#define LAG_GRAPHS_MAX 8
-/* How many graphs fit into that height. */
-int lag_graphs_fitting(int height);
-void lag_graphs_draw(const struct pane *p, const struct view_context *c, const uint32_t *node_ids, int count);
+/* The least height for a graph. */
+#define LAG_GRAPHS_LEAST 4
+/* Draws the replicas that lag most and the selected one, and then the selection's neighbours. */
+void lag_graphs_draw(const struct pane *p, const struct view_context *c, const struct replication *r);
 
 #endif

@@ -137,6 +137,24 @@ static void test_delay_is_a_warning_whatever_the_backlog(void **state)
 	model_free(w.m);
 }
 
+static void the_only_graph_is_of_the_lagging_or_the_selected_replica(void **state)
+{
+	struct world w = shown_set();
+	const struct view_context c = context(&w);
+	struct view *v = view_new(&replication_view);
+	char *text = draw_view(v, &c, 14, 80, false);
+
+	(void)state;
+	assert_has(line_with(strstr(text, "lag over time"), "10.0.0."), "10.0.0.4  now 7.3 s");
+	free(text);
+	v->ops->act(v, &c, CMD_DOWN);
+	text = draw_view(v, &c, 14, 80, false);
+	assert_has(line_with(strstr(text, "lag over time"), "10.0.0."), "10.0.0.2");
+	free(text);
+	view_free(v);
+	world_end(&w);
+}
+
 static void resync_shows_the_progress_of_the_masters_save(void **state)
 {
 	struct world w = shown_set();
@@ -164,6 +182,7 @@ int main(void)
 	    cmocka_unit_test(test_replication_is_calm),
 	    cmocka_unit_test(test_a_full_resync_ahead_is_said),
 	    cmocka_unit_test(test_delay_is_a_warning_whatever_the_backlog),
+	    cmocka_unit_test(the_only_graph_is_of_the_lagging_or_the_selected_replica),
 	    cmocka_unit_test(resync_shows_the_progress_of_the_masters_save),
 	};
 
