@@ -127,6 +127,7 @@ libviews_a_SOURCES += \
 	views/topology/map_draw.c \
 	views/topology/master_marks.c views/topology/master_marks.h \
 	views/topology/master_row.c \
+	views/topology/replica_rows.c \
 	views/topology/server_table.h \
 	views/topology/table_columns.c \
 	views/topology/table_order.c \

@@ -6,8 +6,9 @@
  *   otherwise                  stacked: topology, slots, details, events
  *
  * The details appear from 100x30 on: the graphs, and beside them the plan in an incident, else the
- * selected node. The vital signs stand above all panes.
- * Heights depend on the number of servers, never on their state or on events. */
+ * selected node. If the servers need those rows, the graphs or the plan stand beside the log.
+ * The vital signs stand above all panes.
+ * Sizes depend on the number of servers, never on their state or on events. */
 #include <string.h>
 
 #include "base/number.h"
@@ -86,9 +87,10 @@ static int wanted_rows(const struct plan *plan, enum part part, int width)
 }
 
 /* Satisfies the claims in order, as far as the height allows. */
-static void share_rows(const struct plan *plan, struct rect area, int tight, int topology, int rows[STACKED])
+static void share_rows(const struct plan *plan, struct rect area, int rows[STACKED])
 {
-	int left = area.height, slots = wanted_rows(plan, SLOTS, area.width);
+	int left = area.height, slots = wanted_rows(plan, SLOTS, area.width), topology = wanted_rows(plan, TOPOLOGY, area.width);
+	int servers = topology_pane_height(topology_least_rows(plan->c, area.width - 2));
 	const struct {
 		enum part part;
 		int rows;
@@ -96,13 +98,15 @@ static void share_rows(const struct plan *plan, struct rect area, int tight, int
 	    {TOPOLOGY, clamp(topology, PANE_MIN, TOPOLOGY_FIRST)},
 	    {EVENTS, PANE_MIN},
 	    {SLOTS, PANE_MIN},
-	    {NODE, DETAILS_MIN},
 	    {EVENTS, EVENTS_FIRST},
-	    {TOPOLOGY, clamp(tight, 0, area.height / 2)},
-	    {NODE, DETAILS_MIN + 1},
+	    {TOPOLOGY, servers},
+	    {NODE, DETAILS_MIN},
 	    {SLOTS, clamp(slots, 0, PANE_MIN + 1)},
+	    {NODE, DETAILS_MIN + 1},
+	    {TOPOLOGY, has(plan, NODE) ? servers + 1 : topology},
 	    {EVENTS, area.height / 6},
 	    {NODE, area.height / 3 + 1},
+	    {EVENTS, EVENTS_FIRST + 1},
 	    {TOPOLOGY, topology},
 	    {SLOTS, clamp(slots, 0, area.height / 3)},
 	    {EVENTS, area.height / 4},
@@ -116,7 +120,7 @@ static void share_rows(const struct plan *plan, struct rect area, int tight, int
 		enum part part = claims[i].part;
 		int more = clamp(claims[i].rows - rows[part], 0, left);
 
-		if (!has(plan, part) || (part != TOPOLOGY && rows[part] + more < PANE_MIN))
+		if (!has(plan, part) || (part != TOPOLOGY && rows[part] + more < (part == NODE ? DETAILS_MIN : PANE_MIN)))
 			continue;
 		rows[part] += more;
 		left -= more;
@@ -149,28 +153,36 @@ static void place_details(struct plan *plan, struct rect area)
 		place(plan, !is_wide && has(plan, FAILOVER) && !plan->c->has_selection ? FAILOVER : NODE, area, area.width);
 }
 
+static void place_log(struct plan *plan, struct rect area, bool has_details)
+{
+	enum part beside = has_details ? FAILOVER : has(plan, PLAN) ? PLAN : TRENDS;
+	int width = has_details ? failover_width(area.width) : area.width / 2;
+	bool has_room = has_details ? area.width >= WIDE_COLUMNS : has(plan, NODE);
+
+	if (!has_room || !has(plan, beside)) {
+		place(plan, EVENTS, area, area.width);
+		return;
+	}
+	area = place(plan, EVENTS, area, area.width - width);
+	place(plan, beside, area, area.width);
+}
+
 static void place_stacked(struct plan *plan, struct rect area)
 {
-	const struct deployment *d = model_deployment(plan->c->model, plan->c->deployment_id);
-	int tight = (int)topology_steady_rows(plan->c, FORM_TIGHT) + 2, rows[STACKED];
-	int folded = (int)topology_steady_rows(plan->c, FORM_FOLDED) + 2;
+	int rows[STACKED];
 
-	share_rows(plan, area, tight, wanted_rows(plan, TOPOLOGY, area.width), rows);
-	if (rows[TOPOLOGY] < tight && d && d->group_count > 1) /* with room to open one group */
-		share_rows(plan, area, folded, folded + (int)(d->member_count / d->group_count), rows);
+	share_rows(plan, area, rows);
 	for (enum part part = 0; part < STACKED; part++) {
 		struct rect band = {area.y, area.x, rows[part], area.width, 0};
 
 		if (rows[part] == 0)
 			continue;
-		if (part == NODE) {
+		if (part == NODE)
 			place_details(plan, band);
-		} else if (part == EVENTS && rows[NODE] > 0 && area.width >= WIDE_COLUMNS && has(plan, FAILOVER)) {
-			band = place(plan, EVENTS, band, band.width - failover_width(band.width));
-			place(plan, FAILOVER, band, band.width);
-		} else {
+		else if (part == EVENTS)
+			place_log(plan, band, rows[NODE] > 0);
+		else
 			place(plan, part, band, band.width);
-		}
 		area.y += rows[part];
 	}
 }
@@ -199,7 +211,7 @@ size_t dashboard_layout(struct view *const *views, size_t view_count, const stru
 	if (width >= SIDE_COLUMNS && height >= PANE_MIN && height < LOW_ROWS)
 		place_side_by_side(&plan, area);
 	else if (width >= SPLIT_COLUMNS && height >= LOW_ROWS && large)
-		place_stacked(&plan, place(&plan, TOPOLOGY, area, width * 11 / 20));
+		place_stacked(&plan, place(&plan, TOPOLOGY, area, width * 3 / 5));
 	else
 		place_stacked(&plan, area);
 	return plan.count;

@@ -58,6 +58,8 @@ static void add_replica(struct topo_row *row, const struct view_context *c, cons
 
 	row->replicas++;
 	row->replicas_up += is_up;
+	if (row->lists_replicas)
+		return;
 	if (own.health > *worst ||
 	    (is_first_out && own.health == HEALTH_WARNING && *worst == HEALTH_WARNING)) {
 		*worst = own.health;
@@ -76,6 +78,18 @@ static bool marks_say(const struct master_marks *marks, const struct problem *le
 	if (lead->kind == PROBLEM_WRITES_KEPT)
 		return marks->has[MARK_WRITES_KEPT] || marks->has[MARK_WRITES_LOST];
 	return lead->kind == PROBLEM_CKQUORUM_FAILS && marks->has[MARK_NO_FAILOVER];
+}
+
+/* True if a mark or a listed replica's row says it. */
+static bool is_said(const struct topo_row *row, const struct view_context *c, const struct group *g,
+		    const struct problem *lead)
+{
+	const struct node *n = model_node(c->model, lead->node_id);
+
+	if (row->lists_replicas && n && !n->is_sentinel && !node_is_master_of(c->model, n, g) &&
+	    node_lead(c->model, n, c->now_ms).health >= HEALTH_WARNING)
+		return true;
+	return marks_say(&row->marks, lead);
 }
 
 static bool says_no_failover(const struct problem *lead)
@@ -104,7 +118,7 @@ static void fill_words(struct topo_row *row, const struct view_context *c, const
 	row->health = row->health == HEALTH_CRITICAL ? verdict.health
 						     : health_worse(row->health, verdict.health);
 	if (worst == HEALTH_OK && verdict.health != HEALTH_OK)
-		row->state = marks_say(&row->marks, &verdict.lead) ? "" : verdict.text;
+		row->state = is_said(row, c, g, &verdict.lead) ? "" : verdict.text;
 	else if (worst == HEALTH_OK)
 		row->state = row->fact ? row->fact : "";
 	/* That mark must not merely repeat a column or the state. */

@@ -65,8 +65,8 @@ void server_table_draw_figures(const struct server_table *s, const struct view_c
 void table_words_draw(const struct topo_row *row, const struct pane *room);
 /* Draws the rest, for a row whose own line has `used` columns for words. */
 void table_words_draw_rest(const struct topo_row *row, int used, const struct pane *room);
-/* Adds rows for words that do not fit, the most urgent first, while the pane has room. */
-void table_words_add_rows(struct topology *t, const struct server_table *s,
+/* Adds rows for words that do not fit, the most urgent first. False if the pane lacks room. */
+bool table_words_add_rows(struct topology *t, const struct server_table *s,
 			  const struct view_context *c, const struct pane *line);
 
 /* --- table_order.c --- */

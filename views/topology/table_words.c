@@ -141,7 +141,7 @@ static enum need need_of(const struct topo_row *row, int room)
 	bool is_brief = row->is_folded && row->health != HEALTH_OK && row->state[0];
 	char text[SENTENCE_BYTES];
 
-	if (row->kind != ROW_NODE && !row->is_folded)
+	if (row->kind != ROW_NODE && (row->kind != ROW_GROUP || !row->is_folded))
 		return NEED_NONE;
 	if (text_width(row->state) + marks <= room + (row->state[0] ? 0 : GAP))
 		return NEED_NONE;
@@ -197,17 +197,23 @@ static bool is_above_open_row(const struct topology *t, size_t index)
 	return false;
 }
 
-void table_words_add_rows(struct topology *t, const struct server_table *s,
-			  const struct view_context *c, const struct pane *line)
+/* True if the words matter more than the row of a server. */
+static bool may_displace(const struct topology *t, const struct topo_row *row, enum need need,
+			 int room)
 {
-	size_t before = t->count, height = (size_t)t->height;
-	/* A table that scrolls anyway can afford some rows for its faults. */
-	size_t most = before > height || t->form == FORM_FOLDED ? before + (height + 2) / 5 : 0;
+	if (t->fits_all_servers && room >= STATE_LEAST)
+		return false;
+	if (row->kind == ROW_NODE ? t->replica_rows > 0 : row->lists_replicas && !row->state[0])
+		return need == NEED_URGENT;
+	return need > NEED_SPARE_ROW;
+}
 
-	for (enum need need = NEED_URGENT; need > NEED_NONE; need--) {
-		size_t limit = need > NEED_SPARE_ROW && most > height ? most : height;
-
-		for (size_t i = 0; i < t->count && i + 1 < height && t->count < limit; i++) {
+/* Adds the rows of that kind, the most urgent first. False if `limit` left some out. */
+static bool add_rows(struct topology *t, const struct server_table *s, const struct view_context *c,
+		     const struct pane *line, bool displacing, size_t limit)
+{
+	for (enum need need = NEED_URGENT; need > NEED_NONE; need--)
+		for (size_t i = 0; i < t->count && (int)i + 1 < t->height; i++) {
 			struct topo_row *row = &t->rows[i];
 
 			if (i >= t->view.list.pinned && is_above_open_row(t, i))
@@ -216,10 +222,26 @@ void table_words_add_rows(struct topology *t, const struct server_table *s,
 			int room = server_table_words(s, row, line).width;
 			const struct topo_row brief = beside_columns(row, room);
 
-			if (need_of(&brief, room) == need)
-				insert_row(t, i);
+			if (need_of(&brief, room) != need ||
+			    may_displace(t, row, need, room) != displacing)
+				continue;
+			if (t->count >= limit)
+				return false;
+			insert_row(t, i);
 		}
-	}
+	return true;
+}
+
+bool table_words_add_rows(struct topology *t, const struct server_table *s,
+			  const struct view_context *c, const struct pane *line)
+{
+	size_t before = t->count, height = (size_t)t->height;
+	/* A table that scrolls or folds anyway can afford some rows for its faults. */
+	size_t most = before > height || t->form == FORM_FOLDED ? before + (height + 2) / 5 : 0;
+	bool is_complete = add_rows(t, s, c, line, true, most > height ? most : height) &&
+			   add_rows(t, s, c, line, false, height);
+
 	if (t->count > before)
 		list_again(t);
+	return is_complete && t->count <= height;
 }

@@ -42,11 +42,54 @@ static int loose_compare(const void *left, const void *right)
 	return strverscmp(a->name, b->name);
 }
 
+#define SENTINELS_HEADING 26 /* columns beside the names in a folded row */
+#define SENTINEL_RESERVE  2  /* rows for those that fail */
+
+/* How many Sentinels their heading can name. */
+static size_t sentinel_names_fitting(const struct view_context *c, int width)
+{
+	return (size_t)(max_int(width - SENTINELS_HEADING + 2, 0) / (short_name_widths(c->model, c->deployment_id).sentinel + 2));
+}
+
+static bool needs_own_row(const struct view_context *c, const struct topo_row *row)
+{
+	const struct node *n = model_node(c->model, row->node_id);
+
+	return !node_is_connected(n) || node_lead(c->model, n, c->now_ms).health != HEALTH_OK;
+}
+
+/* Healthy Sentinels give up their rows, and the heading names them. Those that it cannot name keep the spare rows. */
+static void fold_sentinels(struct topology *t, const struct view_context *c, size_t heading)
+{
+	struct topo_row *head = &t->rows[heading];
+	size_t kept = heading + 1, healthy = 0, names = sentinel_names_fitting(c, t->width), spare = t->sentinel_rows;
+
+	for (size_t i = kept; i < t->count; i++)
+		healthy += !needs_own_row(c, &t->rows[i]);
+	head->can_fold = t->form != FORM_FOLDED || spare < healthy || t->words_need_rows || t->open_id == ID_SENTINELS;
+	head->is_folded = head->can_fold && t->open_id != ID_SENTINELS;
+	if (!head->is_folded)
+		return;
+	for (size_t i = kept; i < t->count; i++) {
+		const struct topo_row row = t->rows[i];
+
+		if (needs_own_row(c, &row)) {
+			t->rows[kept++] = row;
+		} else if (names > 0) {
+			head->more = arena_format(head->texts, "%s%s%s", head->more, head->more[0] ? "  " : "", row.name);
+			names--;
+		} else if (spare > 0) {
+			t->rows[kept++] = row;
+			spare--;
+		}
+	}
+	t->count = kept;
+}
+
 /* Sentinels, then what nobody has put anywhere yet. */
 static void loose_add(struct topology *t, const struct view_context *c, bool sentinels)
 {
 	size_t total = 0, up = 0, well = 0, old_masters = 0, foreign = 0, with_role = 0, heading = 0;
-	bool can_fold = sentinels && t->form >= FORM_TIGHT, is_folded = can_fold && t->open_id != ID_SENTINELS;
 
 	FOR_EACH_NODE(n, c->model, c->deployment_id) {
 		struct topo_row *row;
@@ -58,22 +101,20 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 			heading = t->count;
 			row = topology_row_add(t, ID_HEADING | (sentinels ? 1 : 2), ROW_HEADING);
 			row->name = sentinels ? "Sentinels" : "Unassigned";
-			row->can_fold = can_fold;
-			row->is_folded = is_folded;
 		}
 		up += node_replies(n) || node_is_up_but_out_of_reach(c->model, n);
 		well += node_is_connected(n) || node_is_up_but_out_of_reach(c->model, n);
 		old_masters += node_was_lost_as_master(c->model, n);
 		foreign += node_may_be_foreign(c->model, n);
 		with_role += node_replies(n) && node_role(c->model, n) != ROLE_UNKNOWN;
-		if (is_folded && node_is_connected(n) && node_lead(c->model, n, c->now_ms).health == HEALTH_OK)
-			continue;
 		topology_row_add_node(t, c->model, n, 0, 0, true, 0);
 		t->rows[t->count - 1].silent = t->crowded && !node_is_connected(n);
 	}
 	if (total == 0)
 		return;
 	qsort(&t->rows[heading + 1], t->count - heading - 1, sizeof(*t->rows), loose_compare);
+	if (sentinels && t->form >= FORM_TIGHT)
+		fold_sentinels(t, c, heading);
 	t->rows[heading].filled = true;
 	t->rows[heading].health = well == total ? HEALTH_OK : HEALTH_WARNING;
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
@@ -164,15 +205,8 @@ static void notes_add(struct topology *t, const struct view_context *c, const st
 /* Notes follow the nodes, so that a new note moves none of them. */
 static void members_add(struct topology *t, const struct view_context *c, const struct ranked_group *ranked)
 {
-	const struct group *g = ranked->group;
-	const struct node *old = group_left_behind(c->model, g);
-
-	topology_tree_add(t, c, g, t->crowded && ranked->is_bad);
-	if (old) {
-		topology_row_add_node(t, c->model, old, g->id, 0, true, 0);
-		t->rows[t->count - 1].old_master = true;
-	}
-	notes_add(t, c, g);
+	topology_members_add(t, c, ranked->group, t->crowded && ranked->is_bad);
+	notes_add(t, c, ranked->group);
 }
 
 static void heading_add(struct topology *t, const struct view_context *c, const struct group *g)
@@ -348,6 +382,25 @@ size_t topology_steady_rows(const struct view_context *c, enum topo_form form)
 	return rows + d->group_count;
 }
 
+static size_t left_after(size_t rows, size_t taken)
+{
+	return rows > taken ? rows - taken : 0;
+}
+
+size_t topology_least_rows(const struct view_context *c, int width)
+{
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	size_t rows = topology_steady_rows(c, FORM_FULL) - (d && d->group_count > 1 ? d->group_count : 0);
+
+	if (!d || d->kind != KIND_SENTINEL)
+		return rows;
+	size_t named = 0, names = sentinel_names_fitting(c, width);
+
+	FOR_EACH_NODE(n, c->model, d->id)
+		named += n->is_sentinel && named < names;
+	return rows - left_after(named, SENTINEL_RESERVE);
+}
+
 static void rows_add(struct topology *t, const struct view_context *c, const struct deployment *d)
 {
 	struct index_entry *owners;
@@ -368,20 +421,46 @@ static void measure_names(struct topology *t, const struct view_context *c)
 	t->server_width = max_int(t->server_width, widths.data_node);
 }
 
+/* Spare rows go to the replicas of folded groups, and then to folded Sentinels. */
+static void use_spare_rows(struct topology *t, const struct view_context *c, const struct deployment *d, size_t spare)
+{
+	size_t wanted = replica_rows_wanted(t, c);
+
+	t->fits_all_servers = t->form == FORM_FOLDED && wanted <= spare;
+	spare = left_after(spare, t->word_rows);
+	t->sentinel_rows = left_after(spare, wanted);
+	if (d->kind == KIND_SENTINEL && t->sentinel_rows > 0)
+		rows_add(t, c, d);
+	replica_rows_add(t, c, spare);
+}
+
+/* Trees of several masters need the Sentinels' rows as a reserve, or each incident would change the form. */
+static size_t rows_needed(const struct view_context *c, const struct deployment *d, enum topo_form form)
+{
+	bool needs_reserve = d->kind == KIND_SENTINEL && d->group_count > 1 && form != FORM_FOLDED;
+
+	return topology_steady_rows(c, needs_reserve ? FORM_FULL : form);
+}
+
 /* Tries the forms in turn. A filter searches the whole trees, and a single tree is never folded. */
 static void fitting_rows_add(struct topology *t, const struct view_context *c, const struct deployment *d)
 {
 	enum topo_form last = t->view.filter[0] ? FORM_BRIEF : d->group_count > 1 ? FORM_FOLDED : FORM_BARE;
 	size_t height = t->height > 0 ? (size_t)t->height : SIZE_MAX;
 
+	topology_clear(t);
 	measure_names(t, c);
-	t->crowded = false;
+	t->crowded = t->fits_all_servers = false;
+	t->sentinel_rows = t->replica_rows = 0;
 	for (t->form = FORM_FULL; t->form <= last; t->form++) {
-		if (topology_steady_rows(c, t->form) > height)
+		if (rows_needed(c, d, t->form) > height)
 			continue;
 		rows_add(t, c, d);
-		if (t->count <= height)
-			return;
+		if (t->count > height)
+			continue;
+		if (t->form >= FORM_TIGHT)
+			use_spare_rows(t, c, d, height - t->count);
+		return;
 	}
 	t->form = last;
 	t->crowded = true;
@@ -400,10 +479,29 @@ void topology_selection(const struct view *v, struct selection *out)
 	out->node_id = t->rows[v->list.selected].node_id;
 }
 
-static void topology_reveal(struct view *v, const struct selection *s)
+void topology_reveal(struct view *v, const struct selection *s)
 {
-	if (s->node_id != 0)
-		topology_of(v)->open_id = s->group_id != 0 ? ID_GROUP | s->group_id : ID_SENTINELS;
+	topology_of(v)->wanted = *s;
+}
+
+static bool has_row(const struct topology *t, uint32_t node_id)
+{
+	for (size_t i = 0; i < t->count; i++)
+		if (t->rows[i].node_id == node_id)
+			return true;
+	return false;
+}
+
+/* Opens the fold that would hide the wanted server. */
+static void wanted_rows_add(struct topology *t, const struct view_context *c, const struct deployment *d)
+{
+	uint64_t fold_id = t->wanted.group_id != 0 ? ID_GROUP | t->wanted.group_id : ID_SENTINELS;
+
+	fitting_rows_add(t, c, d);
+	if (t->wanted.node_id == 0 || t->open_id == fold_id || has_row(t, t->wanted.node_id))
+		return;
+	t->open_id = fold_id;
+	fitting_rows_add(t, c, d);
 }
 
 void topology_list_rows(struct topology *t)
@@ -447,9 +545,11 @@ static void topology_rebuild(struct view *v, const struct view_context *c)
 		topology_selection(v, &subject);
 	if (v->list.chosen && !v->list.held && subject.node_id != 0 && !t->rows[v->list.selected].is_folded)
 		topology_reveal(v, &subject);
-	topology_clear(t);
 	if (d)
-		fitting_rows_add(t, c, d);
+		wanted_rows_add(t, c, d);
+	else
+		topology_clear(t);
+	t->wanted = (struct selection){0};
 	if (v->filter[0])
 		filter_rows(t, c);
 	else if (c->frozen)

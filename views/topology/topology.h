@@ -15,7 +15,7 @@ enum topo_form {
 	FORM_BRIEF,  /* only the first reason against a failover */
 	FORM_TIGHT,  /* a shard has no heading, and healthy Sentinels share one row */
 	FORM_BARE,   /* no notes about failovers, beyond the heading or the master's marks */
-	FORM_FOLDED, /* one row for each master or shard */
+	FORM_FOLDED, /* one row for each master or shard, and below it as many replicas as fit */
 };
 
 /* Row ids of what is not a node, apart from each other and from node ids. */
@@ -84,6 +84,7 @@ struct topo_row {
 	struct lag_cells lag;
 	const char **cells; /* the list of servers: a text for each of topology.more */
 	bool can_fold, is_folded;
+	bool lists_replicas; /* a folded group: they follow, and say themselves what is wrong with them */
 	bool is_closed; /* a group in that list */
 	/* A folded group has its master's numbers, and the longest lag. */
 	const char *server, *failover;
@@ -119,7 +120,14 @@ struct topology {
 	enum topo_form form;
 	bool crowded;        /* the rows scroll, so what is wrong comes first and is pinned */
 	bool lettered;       /* nodes are indented, and masters have their shard's letter */
-	uint64_t open_id;    /* of the row that is unfolded */
+	uint64_t open_id;    /* of the row that was opened */
+	struct selection wanted; /* gets a row in the next rebuild */
+	size_t replica_rows;  /* below folded groups */
+	size_t sentinel_rows; /* that healthy Sentinels may take where they can fold */
+	bool fits_all_servers; /* in FORM_FOLDED, unless words displace some */
+	/* While a frame makes room for words: they need the Sentinels' rows, and so many of the replicas'. */
+	bool words_need_rows;
+	size_t word_rows;
 	int group_width, server_width, badge_width; /* the longest in a folded row */
 	/* Of the group that was asked for last. */
 	uint32_t weighed_id;
@@ -142,16 +150,22 @@ static inline struct topology *topology_of(const struct view *v)
 void topology_clear(struct topology *t); /* begins a rebuild */
 void topology_list_rows(struct topology *t); /* ends it */
 void topology_selection(const struct view *v, struct selection *out);
+void topology_reveal(struct view *v, const struct selection *s);
 /* The number of rows in that form, without those that come and go with problems. */
 size_t topology_steady_rows(const struct view_context *c, enum topo_form form);
+/* The fewest rows that show each server in a table of that width, even after a host has failed. */
+size_t topology_least_rows(const struct view_context *c, int width);
+
+/* replica_rows.c */
+size_t replica_rows_wanted(const struct topology *t, const struct view_context *c);
+void replica_rows_add(struct topology *t, const struct view_context *c, size_t room);
 
 /* topology_tree.c: rows in the order of who follows whom. */
 struct topo_row *topology_row_add(struct topology *t, uint64_t id, enum row_kind kind);
 void topology_row_add_node(struct topology *t, const struct model *m, const struct node *n, uint32_t group_id,
 			   unsigned depth, bool last, uint16_t lines);
-/* worst_first: of those that follow the same node. */
-void topology_tree_add(struct topology *t, const struct view_context *c, const struct group *g,
-		       bool worst_first);
+/* The tree, and then an old master that a failover has left behind. worst_first: of those that follow the same node. */
+void topology_members_add(struct topology *t, const struct view_context *c, const struct group *g, bool worst_first);
 void topology_index_sort(struct index_entry *index, size_t count);
 /* NONE when it is not there. */
 uint32_t topology_index_find(const struct index_entry *index, size_t count, uint32_t id);
@@ -184,6 +198,8 @@ void topology_draw_flat_row(const struct topology *t, const struct view_context 
 void topology_draw_flat_titles(const struct topology *t, const struct view_context *c, const struct pane *p, int from);
 void topology_draw(struct view *v, const struct view_context *c, const struct pane *p,
 		   bool focused);
+/* The height of a pane for that many rows. */
+int topology_pane_height(size_t rows);
 int topology_wanted_height(const struct view *v, const struct view_context *c, int width);
 
 #endif

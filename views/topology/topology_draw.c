@@ -9,7 +9,9 @@
 #include "analysis/state/server_state.h"
 #include "model/logins.h"
 
-#define NOTE_ROWS 2 /* kept free, so that the notes of an incident move no pane */
+#define NOTE_ROWS   2  /* kept free, so that the notes of an incident move no pane */
+#define ROLE_COLUMNS 10 /* puts a state in the column of the masters' failover */
+#define TITLED_FROM 16 /* rows */
 
 struct drawing {
 	struct server_table layout;
@@ -186,7 +188,7 @@ static void draw_caveat(const struct pane *p, int y, int x, const struct topo_ch
 }
 
 /* Whether it can fail over comes first: without it no other word of the head matters. */
-static void draw_heading(const struct pane *p, int y, const struct view_context *c, const struct topo_row *row)
+static void draw_heading(const struct pane *p, int y, const struct view_context *c, const struct topo_row *row, bool has_glyph)
 {
 	char ready[READY_FORMS][READY_BYTES] = {""}, caveat[CAVEAT_BYTES];
 	int x = 0, room, form = 0, least = ready_forms(c->model, row, ready), shortest;
@@ -196,7 +198,7 @@ static void draw_heading(const struct pane *p, int y, const struct view_context 
 	int caveat_width = caveat_text(&row->chance, true, caveat);
 
 	shortest = text_width(ready[READY_FORMS - 1]) + (caveat_width > 0);
-	if (row->can_fold)
+	if (has_glyph)
 		x = pane_glyph(p, y, x, health_style(row->health), health_glyph(row->health)) + 1;
 	x = draw_letter(p, y, x, row);
 	/* A name as long as the pane must not hide what is said of it. */
@@ -215,7 +217,7 @@ static void draw_heading(const struct pane *p, int y, const struct view_context 
 /* The tree's lines pass the words on their way to the next server. */
 static void draw_rest_of(const struct server_table *s, const struct topo_row *row, const struct pane *p)
 {
-	int x = s->indent + 2 * row->depth + 4;
+	int x = (row->is_folded && !row->lists_replicas ? 0 : s->indent) + 2 * row->depth + 4;
 	const struct pane room = pane_sub(p, 0, x, 1, s->width - 1 - x);
 	const struct topo_row *next = row + 2 < s->topology->rows + s->topology->count ? row + 2 : NULL;
 
@@ -242,7 +244,7 @@ static bool draw_row(void *owner, size_t index, const struct pane *p)
 		sentence_draw(&line, 0, pane_glyph(p, 0, 0, health_style(row->health), health_glyph(row->health)) + 1, -1,
 			      health_style(row->health), row->state);
 	else
-		draw_heading(&line, 0, d->context, row);
+		draw_heading(&line, 0, d->context, row, row->can_fold || d->topology->form == FORM_FOLDED);
 	return true;
 }
 
@@ -268,7 +270,7 @@ static bool has_title_row(const struct topology *t, const struct view_context *c
 {
 	if (t->is_list)
 		return height >= 3;
-	return height >= 16 || (!t->is_fleet && (size_t)height > topology_steady_rows(c, FORM_FULL) + NOTE_ROWS);
+	return height >= TITLED_FROM || (!t->is_fleet && (size_t)height > topology_steady_rows(c, FORM_FULL) + NOTE_ROWS);
 }
 
 static void draw_titles(const struct server_table *s, const struct pane *p, const struct pane *in, bool has_row)
@@ -300,6 +302,38 @@ static void write_order(struct topology *t, const struct view_context *c, const 
 		    glyph_text(p->screen, table_order_descends(t) ? GLYPH_MORE_DOWN : GLYPH_MORE_UP));
 }
 
+/* Below the rows of masters, a server's name is in the column of theirs. */
+static void lay_out(struct server_table *s, const struct topology *t, const struct view_context *c, int width)
+{
+	server_table_lay_out(s, t, c, width);
+	if (t->form != FORM_FOLDED || t->is_fleet || s->table.width[PART_SERVER] == 0)
+		return;
+	s->indent = s->table.x[PART_SERVER] - 4;
+	s->role_x = s->table.x[PART_SERVER] + s->table.width[PART_SERVER] + 1;
+	s->state_x = s->role_x + ROLE_COLUMNS;
+}
+
+static void rebuild_with_words(struct topology *t, struct server_table *s, const struct view_context *c, const struct pane *rows)
+{
+	view_rebuild(&t->view, c);
+	lay_out(s, t, c, rows->width);
+	table_words_add_rows(t, s, c, rows);
+}
+
+/* Words get the rows of healthy Sentinels. Those that would push a master out of sight also get the rows of replicas. */
+static void add_words(struct topology *t, struct server_table *s, const struct view_context *c, const struct pane *rows)
+{
+	t->words_need_rows = !table_words_add_rows(t, s, c, rows);
+	if (t->words_need_rows && t->form == FORM_FOLDED && t->sentinel_rows > 0)
+		rebuild_with_words(t, s, c, rows);
+	while (t->count > (size_t)rows->height && t->replica_rows > 0) {
+		t->word_rows += t->count - (size_t)rows->height;
+		rebuild_with_words(t, s, c, rows);
+	}
+	t->words_need_rows = false;
+	t->word_rows = 0;
+}
+
 void topology_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
 	struct topology *t = topology_of(v);
@@ -325,15 +359,20 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 		view_say(&in, STYLE_DIM, v->filter[0] ? "nothing matches the filter" : "no answer yet");
 		return;
 	}
-	server_table_lay_out(&d.layout, t, c, in.width);
+	lay_out(&d.layout, t, c, in.width);
 	if (!t->has_word_rows && !t->more.hide_words)
-		table_words_add_rows(t, &d.layout, c, &rows);
+		add_words(t, &d.layout, c, &rows);
 	t->has_word_rows = true;
 	d.layout.table.owner = &d;
 	d.layout.table.line = draw_row;
 	draw_titles(&d.layout, p, &in, titled);
 	list_layout(&v->list, rows.height);
 	table_draw(&d.layout.table, &v->list, &rows, focused);
+}
+
+int topology_pane_height(size_t rows)
+{
+	return (int)(rows < 1000 ? rows : 1000) + 2 + (rows >= TITLED_FROM);
 }
 
 int topology_wanted_height(const struct view *v, const struct view_context *c, int width)

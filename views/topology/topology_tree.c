@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/number.h"
+#include "model/replication/second_master.h"
 #include "views/topology/server_table.h"
 #include "views/health_order.h"
 
@@ -161,8 +162,7 @@ static size_t members_of(struct topology *t, const struct view_context *c, const
 	return count;
 }
 
-void topology_tree_add(struct topology *t, const struct view_context *c, const struct group *g,
-		       bool worst_first)
+static void tree_add(struct topology *t, const struct view_context *c, const struct group *g, bool worst_first)
 {
 	const struct model *m = c->model;
 	size_t want = g->member_count, count;
@@ -200,4 +200,15 @@ void topology_tree_add(struct topology *t, const struct view_context *c, const s
 	free(stack);
 	free(index);
 	free(nodes);
+}
+
+void topology_members_add(struct topology *t, const struct view_context *c, const struct group *g, bool worst_first)
+{
+	const struct node *old = group_left_behind(c->model, g);
+
+	tree_add(t, c, g, worst_first);
+	if (!old)
+		return;
+	topology_row_add_node(t, c->model, old, g->id, 0, true, 0);
+	t->rows[t->count - 1].old_master = true;
 }

@@ -367,7 +367,7 @@ static void test_a_folded_row_shows_a_fact(void **state)
 	link_up(&w, 22001);
 	info_replica_as(&w, id_at(&w, 22001), "standalone", 22001, HOST, 21001, 100,
 			INFO_LINKED "rejected_connections:7\r\n");
-	text = draw_fresh(&topology_view, &w, "", 18, 200);
+	text = draw_fresh(&topology_view, &w, "", 15, 200); /* no row is left for the replica */
 	assert_has(line_with(text, "set-00"), "has 383 of 400 connections");
 	assert_has(line_with(text, "set-01"), "22001: refused 7 connections");
 	assert_lacks(line_with(text, "set-02"), "connections");
@@ -421,7 +421,7 @@ static void test_an_old_fact_covers_no_figure_of_a_folded_row(void **state)
 	(void)state;
 	first_set_says(&w, "", "rejected_connections:7\r\n");
 	for (int width = 80; width <= 160; width++) {
-		char *text = draw_fresh(&topology_view, &w, "", 18, width);
+		char *text = draw_fresh(&topology_view, &w, "", 15, width);
 
 		assert_has(row_with(text, "set-00"), "22000: refused 7 connections");
 		assert_has(line_with(text, "set-00"), " 77 ");
