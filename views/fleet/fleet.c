@@ -1,7 +1,8 @@
 /* The fleet: the masters of all deployments in one table, the worst first, above one log.
  *
  * A deployment has a row of its own if its shards are too many, or if its masters' rows do not show what
- * is wrong with it. What a master's row says is filled in when it is drawn. */
+ * is wrong with it. The healthy shards of such a cluster get the rows that are left.
+ * What a master's row says is filled in when it is drawn. */
 #include <stdlib.h>
 
 #include "analysis/facts/write_stop.h"
@@ -17,8 +18,9 @@
 #include "views/topology/server_table.h"
 
 #define WEIGHED_MAX 64 /* masters for which the order considers whether they can fail over */
+#define SUMMARY_COLUMNS 60 /* from which the frame also counts the deployments */
 #define LOG_FROM    14 /* rows of the screen's body */
-#define LOG_LEAST   5
+#define LOG_LEAST   6  /* four events in a frame */
 
 /* A row before it has its place. */
 struct candidate {
@@ -27,13 +29,14 @@ struct candidate {
 	const char *name;
 	enum health health;
 	double value; /* by which it is sorted */
+	bool is_optional; /* it only gets a spare row */
 };
 
 struct fleet {
 	struct topology table;
 	struct candidate *candidates;
 	size_t candidate_count, candidate_cap;
-	size_t masters, weighed, steady_rows;
+	size_t masters, weighed, steady_rows, optional_count;
 	const char *fullest; /* the name of the master with the largest share of its maxmemory; or NULL */
 	double fullest_percent;
 };
@@ -91,8 +94,10 @@ static bool passes_filter(struct view *v, const struct view_context *c, const st
 
 static void add_candidate(struct fleet *f, const struct view_context *c, struct candidate row, const char *problem)
 {
-	if (passes_filter(&f->table.view, c, &row, problem))
-		*MEM_APPEND(f->candidates, f->candidate_count, f->candidate_cap) = row;
+	if (!passes_filter(&f->table.view, c, &row, problem))
+		return;
+	*MEM_APPEND(f->candidates, f->candidate_count, f->candidate_cap) = row;
+	f->optional_count += row.is_optional;
 }
 
 /* True if the master cannot fail over, or is about to refuse writes. Its health may still be fine. */
@@ -139,7 +144,7 @@ static bool is_folded(const struct deployment *d)
 static enum health add_master(struct fleet *f, const struct view_context *c, const struct master_names *names,
 			      const struct group *g)
 {
-	struct candidate row = {names->deployment, g, name_of(f, names, g), HEALTH_OK, 0};
+	struct candidate row = {names->deployment, g, name_of(f, names, g), HEALTH_OK, 0, false};
 	struct verdict verdict;
 
 	health_group(c->model, g, c->now_ms, &verdict);
@@ -147,10 +152,15 @@ static enum health add_master(struct fleet *f, const struct view_context *c, con
 	row.value = 2 * (int)row.health + is_at_risk(f, c, g, row.health);
 	measure_master(f, c, &row);
 	widen_to(&f->table.group_width, row.name, 0);
-	if (is_folded(row.deployment) && row.value <= 0 && !f->table.view.filter[0])
-		return row.health;
+	bool is_minor = is_folded(row.deployment) && row.value <= 0 && !f->table.view.filter[0];
+
+	row.is_optional = is_minor && g->id != f->table.wanted.group_id;
 	if (f->table.view.is_sorted)
 		row.value = table_order_of_group(&f->table, c, g).value;
+	else if (row.is_optional && f->optional_count >= (size_t)f->table.height)
+		return row.health;
+	else if (is_minor)
+		row.value = -1; /* comes last */
 	add_candidate(f, c, row, verdict.text);
 	return row.health;
 }
@@ -175,12 +185,12 @@ static void add_deployment(struct fleet *f, const struct view_context *c, const 
 	for (size_t i = 0; i < d->group_count; i++)
 		worst = health_worse(worst, add_master(f, c, &names, d->groups[i]));
 	health_deployment(c->model, d, c->now_ms, &verdict);
-	struct candidate row = {d, NULL, name_of(f, &names, NULL), verdict.health, 2 * (int)verdict.health - 0.5};
+	struct candidate row = {d, NULL, name_of(f, &names, NULL), verdict.health, 2 * (int)verdict.health - 0.5, false};
 	bool is_steady = is_folded(d) || d->group_count == 0;
 
 	master_names_free(&names);
 	row.value = f->table.view.is_sorted ? order_value_of_all(f, c, d) : larger(row.value, 0);
-	f->steady_rows += is_steady ? 1 : d->group_count;
+	f->steady_rows += is_steady + d->group_count;
 	widen_to(&f->table.badge_width, settings.label ? settings.label : "", settings.read_only ? 2 + !!settings.label : 0);
 	if (is_steady || d->kind == KIND_CLUSTER)
 		widen_to(&f->table.group_width, row.name, 0);
@@ -261,6 +271,7 @@ static void add_sorted_rows(struct fleet *f, const struct view_context *c)
 {
 	struct order_entry *entries = mem_alloc((f->candidate_count + 1) * sizeof(*entries));
 	size_t place = 0;
+	int spare = f->table.height - (int)(f->candidate_count - f->optional_count);
 
 	/* Equally healthy masters keep the order of their deployments, of which the header shows the first. */
 	for (size_t i = 0; i < f->candidate_count; i++) {
@@ -271,8 +282,12 @@ static void add_sorted_rows(struct fleet *f, const struct view_context *c)
 	}
 	table_order_sort(&f->table, entries, f->candidate_count);
 	list_begin(&f->table.view.list);
-	for (size_t i = 0; i < f->candidate_count; i++)
-		add_row(&f->table, c, entries[i].item);
+	for (size_t i = 0; i < f->candidate_count; i++) {
+		const struct candidate *row = entries[i].item;
+
+		if (!row->is_optional || spare-- > 0)
+			add_row(&f->table, c, row);
+	}
 	list_end(&f->table.view.list);
 	free(entries);
 }
@@ -282,9 +297,11 @@ static void fleet_rebuild(struct view *v, const struct view_context *c)
 	struct fleet *f = fleet_of(v);
 	struct topology *t = &f->table;
 
+	if (v->list.chosen) /* the selected shard keeps its row */
+		topology_selection(v, &t->wanted);
 	topology_clear(t);
 	t->traffic_scale = TRAFFIC_SCALE_MIN;
-	f->candidate_count = f->masters = f->weighed = f->steady_rows = 0;
+	f->candidate_count = f->masters = f->weighed = f->steady_rows = f->optional_count = 0;
 	f->fullest = NULL;
 	f->fullest_percent = -1;
 	FOR_EACH_DEPLOYMENT(d, c->model)
@@ -293,6 +310,7 @@ static void fleet_rebuild(struct view *v, const struct view_context *c)
 		add_deployment(f, c, d);
 	t->traffic_scale = totals_round_scale(t->traffic_scale);
 	add_sorted_rows(f, c);
+	t->wanted = (struct selection){0};
 	v->stale = false;
 }
 
@@ -303,16 +321,18 @@ static int log_height(const struct fleet *f, int height)
 {
 	int rows = (int)min_i64((int64_t)f->steady_rows, height);
 
-	return height < LOG_FROM ? 0 : max_int(height - 3 - rows - max_int(rows / 4, 3), max_int(LOG_LEAST, height / 5));
+	return height < LOG_FROM ? 0 : max_int(height - 3 - rows - max_int(rows / 4, 3), LOG_LEAST);
 }
 
 /* Among many masters, the fullest may be out of sight. */
-static void draw_summary(const struct fleet *f, const struct pane *p)
+static void draw_summary(const struct fleet *f, size_t deployments, const struct pane *p)
 {
 	const struct pane frame = pane_sub(p, p->height - 1, 1, 1, p->width - 2);
 	int x = pane_textf(&frame, 0, 0, -1, STYLE_DIM, " %zu master%s ", f->masters, f->masters == 1 ? "" : "s");
 	char share[UNITS_BYTES];
 
+	if (deployments > 1 && p->width >= SUMMARY_COLUMNS)
+		x = pane_textf(&frame, 0, x, -1, STYLE_DIM, "in %zu deployments ", deployments);
 	if (!f->fullest)
 		return;
 	x = pane_text(&frame, 0, x, -1, STYLE_DIM, " fullest ");
@@ -326,7 +346,7 @@ static void fleet_draw(struct view *v, const struct view_context *c, const struc
 
 	topology_draw(v, c, &table, focused);
 	if (view_is_framed(table.height, table.width))
-		draw_summary(fleet_of(v), &table);
+		draw_summary(fleet_of(v), model_deployment_count(c->model), &table);
 	if (log.height <= 0)
 		return;
 	const struct pane in = pane_box(&log, "Events of all deployments", false);
@@ -359,5 +379,6 @@ const struct view_ops fleet_view = {
     .draw = fleet_draw,
     .act = fleet_act,
     .of_all = true,
+    .reveal = topology_reveal,
     .selection = topology_selection,
 };

@@ -266,14 +266,15 @@ static void a_large_cluster_folds_except_for_its_faults(void **state)
 	char *text = draw_fresh(&fleet_view, &w, "", 12, 120);
 
 	assert_has(text, "30 shards");
-	assert_lacks(text, "cluster/");
+	assert_has(text, "cluster/20008");
+	assert_lacks(text, "cluster/20009");
 	free(text);
 	text = draw_fresh(&fleet_view, &w, "20021", 12, 120);
 	assert_has(text, "cluster/20021");
 	free(text);
-	link_refused(&w, 20007);
+	link_refused(&w, 20027);
 	text = draw_fresh(&fleet_view, &w, "", 12, 120);
-	assert_has(text, "✖ cluster/20007");
+	assert_has(text, "✖ cluster/20027");
 	assert_lacks(text, "cluster/20021");
 	free(text);
 	world_end(&w);
