@@ -6,7 +6,6 @@
  *   one system call, as it does without TLS. */
 #include "io/net/tls.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -44,6 +43,7 @@ struct session {
 	char also[HOST_BYTES];  /* a certificate may name this instead; "" none */
 	char names[TLS_NAMES_BYTES]; /* of a certificate that has neither; else "" */
 	char suggested[HOST_BYTES];  /* one of them for --sni, or "" */
+	bool needs_ip_entry;         /* no --sni helps: it has asked_for only as a name */
 	unsigned char head[HEAD_BYTES];
 	size_t head_len;
 	bool held;          /* the socket is not to be read now */
@@ -175,17 +175,22 @@ static void say_certificate(const struct session *t)
 			    t->trusts_nobody	? "no certificate authorities on this machine (--cacert)" :
 						  X509_verify_cert_error_string(result);
 
-	if (t->names[0])
+	if (t->needs_ip_entry)
+		text_format(words, sizeof(words), "certificate refused: it has its address only as a name; reissue it with IP:%s%s%s",
+			    t->asked_for, fault[0] ? "; " : "", fault);
+	else if (t->names[0])
 		text_format(words, sizeof(words), "certificate refused: issued for %s, not %s%s%s", t->names, t->asked_for,
 			    fault[0] ? "; " : "", fault);
 	else
 		text_format(words, sizeof(words), "certificate refused: %s", fault);
 	if (t->suggested[0] && strlen(words) + strlen(t->suggested) + sizeof(" (--sni )") <= sizeof(words))
 		text_append(words, sizeof(words), " (--sni %s)", t->suggested);
+	bool needs_sni = t->names[0] && !t->needs_ip_entry;
+
 	if (is_mismatch(result))
-		t->stream->cause = LINK_CAUSE_NAME;
+		t->stream->cause = t->needs_ip_entry ? LINK_CAUSE_OTHER : LINK_CAUSE_NAME;
 	else if (result != X509_V_ERR_CERT_HAS_EXPIRED && result != X509_V_ERR_CERT_NOT_YET_VALID)
-		t->stream->cause = t->names[0] ? LINK_CAUSE_AUTHORITY_AND_NAME : LINK_CAUSE_AUTHORITY;
+		t->stream->cause = needs_sni ? LINK_CAUSE_AUTHORITY_AND_NAME : LINK_CAUSE_AUTHORITY;
 }
 
 static void say_reason(const struct session *t, unsigned long error)
@@ -358,13 +363,6 @@ static const struct stream_ops tls_ops = {
 
 /* --- a stream ---------------------------------------------------------------------------------- */
 
-static bool is_numeric(const char *host)
-{
-	unsigned char binary[16];
-
-	return inet_pton(AF_INET, host, binary) == 1 || inet_pton(AF_INET6, host, binary) == 1;
-}
-
 /* As certificates have it: no dot at the end of a name, no zone behind an address. */
 static void set_name_asked(char out[HOST_BYTES], const char *host)
 {
@@ -382,7 +380,7 @@ static bool set_name(struct session *t)
 {
 	X509_VERIFY_PARAM *param = SSL_get0_param(t->ssl);
 
-	if (is_numeric(t->asked_for))
+	if (tls_name_is_address(t->asked_for))
 		return X509_VERIFY_PARAM_set1_ip_asc(param, t->asked_for) == 1;
 	SSL_set_hostflags(t->ssl, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
 	return X509_VERIFY_PARAM_set1_host(param, t->asked_for, 0) == 1 &&
@@ -485,7 +483,7 @@ static void note_certificate(struct session *t, bool good, X509_STORE_CTX *store
 
 static bool has_name(X509 *cert, const char *name)
 {
-	return name[0] && (is_numeric(name) ? X509_check_ip_asc(cert, name, 0) :
+	return name[0] && (tls_name_is_address(name) ? X509_check_ip_asc(cert, name, 0) :
 					      X509_check_host(cert, name, 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL)) == 1;
 }
 
@@ -538,6 +536,7 @@ static int on_verified(int good, X509_STORE_CTX *store)
 	if (!good && !has_name(leaf, t->asked_for) && !has_name(leaf, t->also)) {
 		tls_names_of(leaf, t->names);
 		tls_names_suggest(leaf, t->suggested, sizeof(t->suggested));
+		t->needs_ip_entry = !t->suggested[0] && tls_names_misplace_address(leaf, t->asked_for);
 	}
 	note_certificate(t, good, store);
 	return good;

@@ -11,6 +11,13 @@
 #define NAME_BYTES_MAX 256
 #define LISTED_BYTES   120 /* more names are only counted */
 
+bool tls_name_is_address(const char *name)
+{
+	unsigned char binary[16];
+
+	return inet_pton(AF_INET, name, binary) == 1 || inet_pton(AF_INET6, name, binary) == 1;
+}
+
 /* Returns false if the name was left out. */
 static bool add_name(char *out, const ASN1_STRING *value, bool is_address)
 {
@@ -24,7 +31,8 @@ static bool add_name(char *out, const ASN1_STRING *value, bool is_address)
 		inet_ntop(len == 4 ? AF_INET : AF_INET6, bytes, name, sizeof(name));
 	if (!name[0] || (out[0] && strlen(out) + strlen(name) > LISTED_BYTES))
 		return false;
-	text_append(out, TLS_NAMES_BYTES, "%s%s", out[0] ? ", " : "", name);
+	text_append(out, TLS_NAMES_BYTES, "%s%s%s", out[0] ? ", " : "",
+		    !is_address && tls_name_is_address(name) ? "the name " : "", name);
 	return true;
 }
 
@@ -52,6 +60,12 @@ void tls_names_of(X509 *cert, char out[TLS_NAMES_BYTES])
 		text_append(out, TLS_NAMES_BYTES, "no name");
 	else if (more > 0)
 		text_append(out, TLS_NAMES_BYTES, " and %d more", more);
+}
+
+bool tls_names_misplace_address(X509 *cert, const char *host)
+{
+	return tls_name_is_address(host) &&
+	       X509_check_host(cert, host, 0, X509_CHECK_FLAG_NO_WILDCARDS, NULL) == 1;
 }
 
 bool tls_names_include_address(X509 *cert)
@@ -93,6 +107,8 @@ void tls_names_suggest(X509 *cert, char *out, size_t size)
 
 		if (len < size && is_plain_name(name, len))
 			text_clean(out, size, name, len);
+		if (tls_name_is_address(out))
+			out[0] = '\0';
 	}
 	GENERAL_NAMES_free(names);
 }

@@ -13,12 +13,12 @@
 
 static char folder[64];
 static const char *const FILES[] = { "ca", "other", "server", "wrong", "expired", "alone", "client",
-				     "stranger", "locked", "garbage", "hashed", "away" };
-static char crt_paths[12][SECURE_PATH_BYTES], key_paths[12][SECURE_PATH_BYTES];
+				     "stranger", "locked", "garbage", "hashed", "away", "misplaced" };
+static char crt_paths[13][SECURE_PATH_BYTES], key_paths[13][SECURE_PATH_BYTES];
 
 static unsigned file_index(const char *name)
 {
-	for (unsigned i = 0; i < 12; i++)
+	for (unsigned i = 0; i < 13; i++)
 		if (strcmp(FILES[i], name) == 0)
 			return i;
 	fail();
@@ -123,7 +123,7 @@ int secure_make_all(void **state)
 	snprintf(folder, sizeof(folder), "/tmp/redoubt-tls-XXXXXX");
 	if (!mkdtemp(folder))
 		return -1;
-	for (unsigned i = 0; i < 12; i++) {
+	for (unsigned i = 0; i < 13; i++) {
 		snprintf(crt_paths[i], SECURE_PATH_BYTES, "%s/%s.crt", folder, FILES[i]);
 		snprintf(key_paths[i], SECURE_PATH_BYTES, "%s/%s.key", folder, FILES[i]);
 	}
@@ -131,6 +131,7 @@ int secure_make_all(void **state)
 	other = make("other", NULL, NULL, 0, 2 * DAY_S);
 	drop(make("server", &ca, names, 0, 2 * DAY_S));
 	drop(make("wrong", &ca, "IP:127.0.0.9,DNS:elsewhere.example", 0, 2 * DAY_S));
+	drop(make("misplaced", &ca, "DNS:127.0.0.1", 0, 2 * DAY_S));
 	drop(make("expired", &ca, names, -2 * DAY_S, -DAY_S));
 	drop(make("alone", NULL, names, 0, 2 * DAY_S));
 	drop(make("client", &ca, "DNS:client", 0, 2 * DAY_S));
@@ -151,7 +152,7 @@ int secure_make_all(void **state)
 int secure_remove_all(void **state)
 {
 	(void)state;
-	for (unsigned i = 0; i < 12; i++) {
+	for (unsigned i = 0; i < 13; i++) {
 		unlink(crt_paths[i]);
 		unlink(key_paths[i]);
 	}

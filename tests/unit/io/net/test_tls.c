@@ -138,6 +138,17 @@ static void the_server_is_another(void **state)
 	live_stop(&s);
 }
 
+static void an_address_as_a_name_gets_no_sni_hint(void **state)
+{
+	const struct tls_options ca = { .cacert = crt("ca") };
+	struct live_server s = { 0 };
+
+	NEEDS_SERVER();
+	secure_start(&s, "misplaced", "no", NULL);
+	assert_refused(&s, &ca, "127.0.0.1", "only as a name; reissue it with IP:127.0.0.1");
+	live_stop(&s);
+}
+
 static void the_client_is_not_known(void **state)
 {
 	const struct tls_options without = { .cacert = crt("ca") };
@@ -265,6 +276,7 @@ int main(void)
 		cmocka_unit_test(both_sides_are_known),
 		cmocka_unit_test(the_server_is_not_trusted),
 		cmocka_unit_test(the_server_is_another),
+		cmocka_unit_test(an_address_as_a_name_gets_no_sni_hint),
 		cmocka_unit_test(the_client_is_not_known),
 		cmocka_unit_test(plain_and_tls_mixed_up),
 		cmocka_unit_test(a_folder_of_authorities),
