@@ -114,6 +114,19 @@ static void note_return(struct log_replay *r, struct failover_record *f)
 		set_fate(r, f, FATE_KILLED, r->e);
 }
 
+/* An operator can replace a master that hangs before anybody has reported it. Later lines show that. */
+static void note_late_failure(const struct log_replay *r, struct failover_record *f)
+{
+	const struct log_entry *e = r->e;
+	bool is_about_old = r->about && r->about->id == f->old_master_id;
+
+	if (f->cause != CAUSE_MANUAL || f->demoted_ms != 0 || !failover_is_live(r->m, f))
+		return;
+	f->old_died |= (r->self->id == f->old_master_id && e->kind == LOG_STARTED) ||
+		       (is_about_old && e->event == EVENT_REBOOT);
+	f->old_unreachable |= is_about_old && e->event == EVENT_SDOWN;
+}
+
 /* --- records of data nodes -------------------------------------------------------------------- */
 
 static struct failover_record *open_record(struct log_replay *r, const struct node *old,
@@ -510,6 +523,7 @@ static void update_record(struct log_replay *r, struct failover_record *f)
 	bool is_replaced = failover_replaced_ms(f) != 0;
 
 	note_votes(r, f);
+	note_late_failure(r, f);
 	if (is_replaced && !evidence_of(r, f)->is_applied) {
 		const struct log_entry *last = r->nodes[f->new_master_id].last;
 

@@ -228,10 +228,22 @@ void log_outages_replace(struct log_replay *r, uint32_t old_id, uint32_t new_id)
 
 /* --- what other servers saw ------------------------------------------------------------------- */
 
+/* For SENTINEL FAILOVER, Valkey flags the master without +sdown, and clears that with -sdown. */
+static bool leads_requested_failover(const struct log_replay *r)
+{
+	const struct failover_record *f;
+
+	for (size_t age = 0; (f = failover_recent(r->m, age)); age++)
+		if (!f->over && f->leader_id == r->self->id && f->step_ms[STEP_ODOWN] == 0)
+			return true;
+	return false;
+}
+
 /* A log can begin during an outage. */
 static void note_missed_beginning(struct log_replay *r, struct logged_node *n)
 {
-	if (n->back || n->last || n->state == IF_DOWN || first_sign(&n->outage))
+	if (n->back || n->last || n->state == IF_DOWN || first_sign(&n->outage) ||
+	    leads_requested_failover(r))
 		return;
 	log_fact(r, IF_SUSPECTED, n, r->e, "master %s had been reported down, not known since when",
 		 n->name)

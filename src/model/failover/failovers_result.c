@@ -119,7 +119,8 @@ static bool old_kept_running(const struct failover_record *f)
 {
 	int64_t switched_ms =
 	    f->step_ms[f->step_ms[STEP_SWITCHED] != 0 ? STEP_SWITCHED : STEP_ROLE_MASTER];
-	return f->cause == CAUSE_MANUAL && f->logged_fate == FATE_NONE && f->demoted_ms != 0 &&
+	return f->cause == CAUSE_MANUAL && f->logged_fate == FATE_NONE && !f->old_died &&
+	       !f->old_unreachable && f->demoted_ms != 0 &&
 	       f->demoted_ms - switched_ms <= DEMOTION_ON_TIME_MS;
 }
 

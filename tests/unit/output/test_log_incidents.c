@@ -858,6 +858,45 @@ static void a_manual_failover_has_two_masters_unless_one_hung(void **state)
 	}
 }
 
+static void request_failover(const char *line_of_valkey)
+{
+	line("900:X", 0, "Executing user requested FAILOVER of 'm'");
+	line("900:X", 0, "+new-epoch 4");
+	line("900:X", 0, "+try-failover " MASTER);
+	if (line_of_valkey)
+		line("900:X", 0.05, line_of_valkey);
+	line("900:X", 0.1, "+elected-leader " MASTER);
+	line("900:X", 0.2, "+selected-slave slave db2:1 db2 1 @ m db1 1");
+	line("900:X", 1, "+promoted-slave slave db2:1 db2 1 @ m db1 1");
+	line("900:X", 1, "+failover-end " MASTER);
+	line("900:X", 1, "+switch-master m db1 1 db2 1");
+}
+
+static void a_master_that_fails_beside_a_request_is_no_second_one(void **state)
+{
+	static const char *const later[] = {"+slave", "+reboot", "+sdown"};
+	char text[80];
+
+	(void)state;
+	for (size_t i = 0; i < 3; i++) {
+		request_failover(NULL);
+		snprintf(text, sizeof(text), "%s slave db1:1 db1 1 @ m db2 1", later[i]);
+		line("900:X", 6, text);
+		line("900:X", 11, "+convert-to-slave slave db1:1 db1 1 @ m db2 1");
+		expect(i == 0 ? "two masters for 10 s" : "on request",
+		       i == 0 ? "was down" : "wo masters for");
+	}
+}
+
+static void valkey_clears_a_flag_that_was_no_outage(void **state)
+{
+	(void)state;
+	request_failover("-sdown " MASTER);
+	expect("on request", "reported down");
+	line("900:X", 0, "-sdown " MASTER);
+	expect("had been reported down", "on request");
+}
+
 static void the_error_of_a_command_is_recognised(void **state)
 {
 	static const char error[] = "SECRET@db1: Permission denied (publickey).\n";
@@ -1143,6 +1182,8 @@ static const struct CMUnitTest tests[] = {
     cmocka_unit_test(a_failed_handshake_is_no_cause_beside_a_crash),
     cmocka_unit_test(routines_have_no_faults),
     cmocka_unit_test(a_manual_failover_has_two_masters_unless_one_hung),
+    cmocka_unit_test(a_master_that_fails_beside_a_request_is_no_second_one),
+    cmocka_unit_test(valkey_clears_a_flag_that_was_no_outage),
     cmocka_unit_test(the_error_of_a_command_is_recognised),
     cmocka_unit_test(a_directory_fits_on_a_small_terminal),
     cmocka_unit_test(a_master_that_cannot_save_is_not_called_down),
