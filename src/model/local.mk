@@ -113,6 +113,8 @@ libmodel_a_SOURCES += \
 libmodel_a_SOURCES += \
 	src/model/health/repeat_counts.c \
 	src/model/health/pressure.c src/model/health/pressure.h \
+	src/model/health/peer_limits.c \
+	src/model/health/peer_limits.h \
 	src/model/health/surges.c
 
 libmodel_a_SOURCES += \

@@ -125,6 +125,7 @@ enum link_cause {
 	LINK_CAUSE_PROXY,           /* the proxy sent its own error message; LINK_LOST: a firewall may have reset it */
 	LINK_CAUSE_LOOKUP,          /* its host name did not resolve */
 	LINK_CAUSE_HUNG,            /* another host has acknowledged the request, so the network works */
+	LINK_CAUSE_DESCRIPTORS,     /* redoubt may open no more files, so it did not try to connect */
 	LINK_CAUSE_COUNT
 };
 

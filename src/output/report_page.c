@@ -14,6 +14,7 @@
 
 #define ROW_FACTS_MAX   40
 #define MAIN_OUTAGES    4 /* the longest; the total includes the others */
+#define MAIN_PROMOTIONS 4 /* the first and the latest; the total includes the others */
 #define CAUSES_MIN      3
 #define MOMENTS_MIN     6
 #define FRAME_WORDS     28    /* the headings and the labels */
@@ -149,6 +150,36 @@ static bool may_be_outage(const struct choice *c, const struct incident_fact *f)
 	return is_period(f) && (has_fact(c, IF_NO_MASTER, IF_REFUSED, from_ms, to_ms) ||
 				has_fact(c, IF_MASTER_FAULT, IF_MASTER_FAULT, from_ms, to_ms) ||
 				has_fact(c, IF_PROMOTION, IF_PROMOTION, from_ms, to_ms));
+}
+
+/* The facts of a kind are in the order of time. */
+struct promotions {
+	const struct incident_fact *first, *last;
+	size_t count;
+};
+
+static struct promotions promotions_of(const struct choice *c)
+{
+	struct promotions p = {0};
+
+	for (const struct incident_fact *f = c->facts; f < c->end; f++) {
+		if (f->kind != IF_PROMOTION)
+			continue;
+		p.first = p.first ? p.first : f;
+		p.last = f;
+		p.count++;
+	}
+	return p;
+}
+
+/* True for a promotion that only the total of a long series stands for. */
+static bool is_amid_series(const struct choice *c, const struct incident_fact *f)
+{
+	if (f->kind != IF_PROMOTION)
+		return false;
+	struct promotions p = promotions_of(c);
+
+	return f != p.first && p.last - f >= MAIN_PROMOTIONS - 1;
 }
 
 static enum page_row row_of(const struct choice *c, const struct incident_fact *f)
@@ -527,6 +558,20 @@ static void write_total(const struct choice *c, struct buf *out)
 	buf_addstr(out, ": ");
 }
 
+static void write_promotion_total(const struct choice *c, struct buf *out)
+{
+	struct promotions p = promotions_of(c);
+
+	if (p.count <= MAIN_PROMOTIONS)
+		return;
+	buf_addf(out, "%s%zu promotions in all, from ",
+		 model_failover_count(c->r->m) == FAILOVERS_MAX ? "at least " : "", p.count);
+	report_add_time(c->r, p.first->from_ms, &c->in->from_ms, out);
+	buf_addstr(out, " to ");
+	report_add_time(c->r, p.last->from_ms, &c->in->from_ms, out);
+	buf_addstr(out, ": ");
+}
+
 static bool is_dated(const struct item *i)
 {
 	return i->row == ROW_CAUSE || i->row == ROW_ALSO || i->row == ROW_NOTES ||
@@ -632,6 +677,8 @@ static void write_row(const struct choice *c, struct item *items, size_t count, 
 	buf_reset(out);
 	if (row == ROW_OUTAGE)
 		write_total(c, out);
+	if (row == ROW_ACTION)
+		write_promotion_total(c, out);
 	for (struct item *i = items; i < items + count; i++) {
 		if (!i->is_in_row || i->row != row)
 			continue;
@@ -686,7 +733,10 @@ void report_page_fill(const struct report *r, const struct incidents *all,
 
 	*out = (struct report_page){0};
 	for (const struct incident_fact *f = c.facts; f < c.end; f++)
-		add_fact(&c, f);
+		if (is_amid_series(&c, f))
+			c.is_cut[ROW_ACTION] = true;
+		else
+			add_fact(&c, f);
 	if (!r->o->logs) /* there, each is the view of one server */
 		add_milestones(&c);
 	choose_by_rank(&c);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "analysis/events/event_format.h"
+#include "analysis/health/availability.h"
 #include "analysis/health/health.h"
 #include "analysis/health/outages.h"
 #include "analysis/reach/access.h"
@@ -97,7 +98,10 @@ static void add_promotion(const struct incident_scope *s, const struct server_fa
 				  name_of(s, f->new_master));
 		return;
 	}
-	if (f->cause >= CAUSE_MANUAL)
+	/* Somebody may have demoted the master, but the Sentinels replaced it unasked. */
+	bool follows_demotion = f->cause == CAUSE_MANUAL && f->old_was_replica && is_automatic(f);
+
+	if (f->cause >= CAUSE_MANUAL && !follows_demotion)
 		text_format(how, sizeof(how), " on request%s%s", f->operator_name[0] ? " of " : "",
 			    f->operator_name);
 	else if (by_sentinels)
@@ -216,6 +220,27 @@ static bool is_in_outage(const struct incident_facts *all, int64_t at_ms)
 	return false;
 }
 
+/* True if +writes-refused says that the group's master was a replica at about that time. */
+static bool had_replica_as_master(const struct model *m, uint32_t group_id, int64_t at_ms)
+{
+	const struct event_log *log = model_events(m);
+	bool is_replica = false;
+
+	for (size_t i = 0; i < event_log_count(log); i++) {
+		const struct event *e = event_log_at(log, i);
+
+		if (e->mono_ms > at_ms + REVISION_MS)
+			break;
+		if (e->group_id != group_id)
+			continue;
+		if (e->kind == EVENT_WRITES_REFUSED && e->n[REFUSED_WHY] == DENIED_REPLICA)
+			is_replica = true;
+		else if (e->kind == EVENT_WRITES_REFUSED_OVER && e->mono_ms + REVISION_MS < at_ms)
+			is_replica = false;
+	}
+	return is_replica;
+}
+
 /* Adds what the failover knows about its old master, unless that server's own fault says it. */
 static void add_old_fate(const struct incident_scope *s, const struct server_faults *faults,
 			 const struct failover_record *f, struct incident_facts *out)
@@ -226,12 +251,15 @@ static void add_old_fate(const struct incident_scope *s, const struct server_fau
 	enum old_fate fate = failover_old_fate(f);
 	bool is_plain = fate <= FATE_HUNG || fate == FATE_UNREACHABLE;
 	char busy[SENTENCE_BYTES];
+	const struct server_fault *fault = server_fault_between(
+	    faults, server_fault_id(s->m, f->old_master_id), fact.from_ms, failover_replaced_ms(f));
 
+	if (fault && (fault->stall || (is_plain && !f->busy_with[0])))
+		return;
+	if (fate == FATE_REPLICA && had_replica_as_master(s->m, f->group_id, fact.from_ms))
+		return;
 	if (failover_busy_text(f, busy, sizeof(busy)))
 		incident_fact_add(out, fact, "%s: %s", f->old_master, busy);
-	else if (is_plain && server_fault_between(faults, server_fault_id(s->m, f->old_master_id),
-						  fact.from_ms, failover_replaced_ms(f)))
-		return;
 	else if (f->cause == CAUSE_CRASH)
 		incident_fact_add(out, fact, "%s: %s", f->old_master, old_fate_text(fate));
 	else if (f->origin == FAILOVER_OBSERVED && f->old_offset == FACT_UNKNOWN && old &&
@@ -573,7 +601,7 @@ static bool is_link_fault(const struct model *m, const struct server_faults *fau
 		    f->from_ms <= e->mono_ms && f->to_ms + RELINK_MS >= e->mono_ms)
 			return false;
 	}
-	return e->kind == EVENT_REPLICA_STUCK;
+	return e->kind == EVENT_REPLICA_STUCK && !had_replica_as_master(m, e->group_id, e->mono_ms);
 }
 
 /* Servers reconnect one by one to a server that has returned, which looks like a blocked link. */
@@ -746,6 +774,8 @@ static void add_event(const struct incident_scope *s, const struct server_faults
 		add_gap(s, e, fact, out);
 		return;
 	}
+	if (e->kind == EVENT_WRITES_REFUSED)
+		fact.from_ms -= e->n[REFUSED_EARLIER_MS];
 	if (e->what == WHAT_RESTART)
 		add_prior_restart(s, e, out);
 	if (e->kind == EVENT_DATA_LOST || e->kind == EVENT_FLUSHED)

@@ -2,10 +2,12 @@
 
 #include <string.h>
 
+#include "analysis/health/availability.h"
 #include "analysis/health/outages.h"
 #include "analysis/reach/access.h"
 #include "analysis/reach/cause_text.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "model/host_names.h"
 #include "model/inventory/node_labels.h"
 #include "model/presence.h"
@@ -14,6 +16,8 @@
 #define NEW_PROCESS_MS                                                                             \
 	5000 /* a younger one may have restarted in a fault that redoubt did not see */
 #define UPTIME_ROUNDING_MS 1000
+#define BUSY_THRESHOLD_MS  5000 /* the default of busy-reply-threshold */
+#define POLLS_AROUND_MS    3000 /* by which a silence can seem longer than its stall */
 #define DIAGNOSIS_MS       5000 /* by which a +cause can precede or follow its fault */
 
 struct fault_scan {
@@ -127,6 +131,26 @@ static void read_cause(const struct fault_scan *s, const struct event *e)
 	}
 }
 
+static bool names_stall(const struct event *e)
+{
+	return e->kind == EVENT_STOOD_STILL ||
+	       (e->kind == EVENT_WRITES_REFUSED && e->n[REFUSED_WHY] == DENIED_BUSY);
+}
+
+/* A script gets BUSY replies only after busy-reply-threshold, and the slow log has a command at its end. */
+static void read_stall(const struct fault_scan *s, const struct event *e)
+{
+	struct server_fault *f = latest_of(s, e);
+	int64_t stall_ms = e->kind == EVENT_STOOD_STILL ? e->n[STALL_LENGTH_MS] : BUSY_THRESHOLD_MS;
+
+	if (!f || !f->is_silent || f->began_in_gap || f->stall || f->outcome == OUTCOME_RESTARTED)
+		return;
+	int64_t silent_ms = min_i64(f->to_ms, e->mono_ms) - f->from_ms;
+
+	if (e->mono_ms <= f->to_ms + DIAGNOSIS_MS && silent_ms <= stall_ms + POLLS_AROUND_MS)
+		f->stall = e;
+}
+
 static bool is_fault(const struct model *m, const struct event *e)
 {
 	return e->kind == EVENT_LINK_LOST && !e->brief && e->servers <= 1 &&
@@ -144,6 +168,8 @@ static void read_event(struct fault_scan *s, const struct event *e)
 		read_restart(s, e);
 	} else if (e->kind == EVENT_OWN_ROLE_CHANGED && e->what == WHAT_PROMOTION) {
 		read_promotion(s, e);
+	} else if (names_stall(e)) {
+		read_stall(s, e);
 	} else if (e->kind == EVENT_CAUSE) {
 		read_cause(s, e);
 	} else if (e->kind == EVENT_NO_CONTACT) {
@@ -214,6 +240,9 @@ bool server_faults_cover(const struct model *m, const struct server_faults *all,
 	int64_t lost = 0;
 	bool is_named = false;
 
+	for (size_t i = 0; names_stall(e) && i < all->count; i++)
+		if (all->items[i].stall == e)
+			return true;
 	if (e->kind != EVENT_CAUSE)
 		return is_fault(m, e);
 	for (size_t i = 0; i < all->count; i++) {
@@ -269,7 +298,13 @@ void server_fault_describe(const struct model *m, const struct server_fault *f,
 	/* A host's name replaces only the present address. */
 	bool is_named = n && node_host_name(n);
 
-	text_format(out, SENTENCE_BYTES, "%s%s%s: %s%s", n && n->is_sentinel ? "Sentinel " : "",
+	text_format(out, SENTENCE_BYTES, "%s%s%s: ", n && n->is_sentinel ? "Sentinel " : "",
 		    is_named ? endpoint_format(&n->addr, addr) : f->event->addr,
-		    f->is_master ? " (master)" : "", words_of(m, f), outcomes[f->outcome]);
+		    f->is_master ? " (master)" : "");
+	/* The rate of refusals follows the reason. */
+	if (f->stall)
+		text_append(out, SENTENCE_BYTES, "%.*s", (int)strcspn(f->stall->detail, ";"),
+			    f->stall->detail);
+	else
+		text_append(out, SENTENCE_BYTES, "%s%s", words_of(m, f), outcomes[f->outcome]);
 }

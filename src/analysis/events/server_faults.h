@@ -13,6 +13,7 @@ enum fault_outcome { OUTCOME_NOT_KNOWN, OUTCOME_RESTARTED, OUTCOME_SURVIVED };
 
 struct server_fault {
 	const struct event *event; /* its +link-lost; +restarted if all contact was lost */
+	const struct event *stall; /* names the script or command that kept it silent; or NULL */
 	uint32_t node_id;
 	int64_t from_ms, to_ms;
 	enum root_kind cause;
@@ -35,7 +36,7 @@ void server_faults_of(const struct model *m, const struct deployment *d, int64_t
 /* Returns a fault of that server which lasts into the period, or NULL. */
 const struct server_fault *server_fault_between(const struct server_faults *all, uint32_t node_id,
 						int64_t from_ms, int64_t to_ms);
-/* True if the faults say all that this +link-lost or +cause says. */
+/* True if the faults say all that this event says. */
 bool server_faults_cover(const struct model *m, const struct server_faults *all,
 			 const struct event *e);
 /* Writes "ADDRESS (master): crashed or stopped, and later restarted". */

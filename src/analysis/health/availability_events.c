@@ -1,9 +1,11 @@
 /* Tracks since when a master refuses writes, and logs the start and end as events. */
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "analysis/clients/client_recovery.h"
 #include "analysis/health/availability.h"
 #include "model/contact.h"
+#include "model/health/peer_limits.h"
 #include "model/hooks.h"
 #include "model/store.h"
 #include "analysis/health/liveness.h"
@@ -11,11 +13,25 @@
 #include "analysis/health/down_since.h"
 #include "analysis/reach/access.h"
 
-/* False for the causes that another event already reports. */
-static bool has_own_event(enum denial why)
+/* In any change of roles, the master is a replica for a moment. */
+#define ROLE_CHANGE_MS 3000
+
+/* Returns since when redoubt has seen that g's clients are sent to a replica. */
+static int64_t replica_since_ms(const struct model *m, const struct group *g)
 {
-	return why != DENIED_NO_MASTER && why != DENIED_DOWN && why != DENIED_REPLICA &&
-	       why != DENIED_CLUSTER && why != DENIED_CERTIFICATE;
+	const struct node *n = model_node(m, g->master_id);
+
+	return max_i64(g->writes.since_ms, max_i64(n->role_ms, n->link.since_ms));
+}
+
+/* False for the causes that another event already reports. */
+static bool has_own_event(const struct model *m, const struct group *g, enum denial why)
+{
+	if (why == DENIED_REPLICA)
+		return m->now_ms - replica_since_ms(m, g) >= ROLE_CHANGE_MS &&
+		       !expectation_holds(expect_change_end(m, g, m->now_ms), m->now_ms);
+	return why != DENIED_NO_MASTER && why != DENIED_DOWN && why != DENIED_CLUSTER &&
+	       why != DENIED_CERTIFICATE;
 }
 
 /* Each cause is logged once per outage. Key frames of older releases do not store the causes. */
@@ -33,15 +49,25 @@ static enum event_what variant_of(const struct group_writes *w, enum denial why)
 
 static void log_refusal_start(struct model *m, struct group *g, const struct availability *s)
 {
-	char detail[sizeof(s->reason) + 48], rate[UNITS_BYTES];
+	const struct node *master = model_node(m, g->master_id);
+	char detail[sizeof(s->reason) + PEER_LIMIT_BYTES + 48], rate[UNITS_BYTES];
+	int64_t from_ms = s->why == DENIED_REPLICA ? replica_since_ms(m, g) : m->now_ms;
+
 	text_format(detail, sizeof(detail), "%s", s->reason);
+	if (s->why == DENIED_MEMORY || s->why == DENIED_FULL)
+		peer_limit_append(m, master,
+				  s->why == DENIED_FULL ? LIMIT_MAXCLIENTS : LIMIT_MAXMEMORY,
+				  detail, sizeof(detail));
 	if (s->refused_per_s > 0)
-		text_format(detail, sizeof(detail), "%s; %s commands refused per second", s->reason,
+		text_append(detail, sizeof(detail), "; %s commands refused per second",
 			    units_count((int64_t)(s->refused_per_s + .5), rate));
-	model_node_event_what(m, EVENT_WRITES_REFUSED, variant_of(&g->writes, s->why),
-			      model_node(m, g->master_id), detail);
+	model_event_of(m, master,
+		       (struct event_args){.kind = EVENT_WRITES_REFUSED,
+					   .what = variant_of(&g->writes, s->why),
+					   .detail = detail,
+					   .n = {m->now_ms - from_ms, s->why}});
 	if (!g->writes.said)
-		g->writes.said_ms = m->now_ms;
+		g->writes.said_ms = from_ms;
 	g->writes.said_causes = (g->writes.said ? g->writes.said_causes : 0) | 1 << s->why;
 	g->writes.said = true;
 }
@@ -77,7 +103,7 @@ static void adopt_logged_refusal(const struct model *m, struct group *g, enum de
 			return;
 		if (e->kind == EVENT_WRITES_REFUSED) {
 			g->writes.said = true;
-			g->writes.said_ms = e->mono_ms;
+			g->writes.said_ms = e->mono_ms - e->n[REFUSED_EARLIER_MS];
 			g->writes.said_causes = 1 << why;
 			return;
 		}
@@ -162,7 +188,7 @@ void availability_update_group(struct model *m, struct group *g)
 		adopt_logged_refusal(m, g, s.why);
 	w->refused = refused;
 	w->looked = true;
-	if (refused && is_new_cause(w, s.why) && has_own_event(s.why))
+	if (refused && is_new_cause(w, s.why) && has_own_event(m, g, s.why))
 		log_refusal_start(m, g, &s);
 	else if (s.state <= AVAILABILITY_OK && w->said)
 		log_refusal_end(m, g);

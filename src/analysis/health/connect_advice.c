@@ -2,6 +2,7 @@
 
 #include "analysis/health/health.h"
 #include "base/loopback.h"
+#include "model/clients/client_errors.h"
 #include "model/history/import_copies.h"
 
 static const char *const tls_advice[LINK_CAUSE_COUNT] = {
@@ -50,6 +51,10 @@ const char *connect_advice(const struct model *m, const struct node *n)
 {
 	const struct node_link *link = &n->link;
 
+	if (link->cause == LINK_CAUSE_DESCRIPTORS)
+		return "restart redoubt with a higher limit of open files (ulimit -n)";
+	if (member_is_locked_out(m, n))
+		return "compare its passwords with those of its peers, which have lost it too";
 	if (link->error == ERROR_NOAUTH && has_passwords &&
 	    (import_copies_is_remembered(m, n) || is_guessed(n)))
 		return "if it is your server, name it as a target, or type :password in the "

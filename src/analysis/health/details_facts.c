@@ -7,50 +7,32 @@
 #include "analysis/state/server_state.h"
 #include "base/units.h"
 #include "model/clients/clients.h"
+#include "model/health/peer_limits.h"
 #include "model/node_settings.h"
 
 #define ADD_FACT(d, ...) (WRITE(d, "%s", (d)->out[0] ? "; " : ""), WRITE(d, __VA_ARGS__))
 
-typedef int64_t limit_of(const struct node *n);
-
-static int64_t maxmemory_of(const struct node *n)
+static void peers_maxmemory(const struct detail *d)
 {
-	return n->info.maxmemory_bytes;
+	char text[PEER_LIMIT_BYTES];
+
+	WRITE(d, "%s", peer_limit_text(d->m, d->n, LIMIT_MAXMEMORY, text));
 }
 
-static int64_t maxclients_of(const struct node *n)
+static void peers_maxclients(const struct detail *d)
 {
-	return n->info.maxclients;
+	char text[PEER_LIMIT_BYTES];
+
+	WRITE(d, "%s", peer_limit_text(d->m, d->n, LIMIT_MAXCLIENTS, text));
 }
 
-/* Returns the limit that all other servers of the group share, or FACT_UNKNOWN. */
-static int64_t limit_of_others(const struct detail *d, limit_of *limit)
+/* Writes "40 here, 200 on the replicas", if their limit is higher. */
+static void add_limit(const struct detail *d, enum server_limit limit, const char *own)
 {
-	int64_t common = FACT_UNKNOWN;
+	char theirs[PEER_LIMIT_BYTES];
 
-	if (!d->g)
-		return common;
-	FOR_EACH_MEMBER(n, d->m, d->g) {
-		if (n == d->n || n->info_at_ms == 0 || limit(n) == FACT_UNKNOWN)
-			continue;
-		if (common != FACT_UNKNOWN && common != limit(n))
-			return FACT_UNKNOWN;
-		common = limit(n);
-	}
-	return common;
-}
-
-/* Writes "40 here, 200 on the replicas", if the limits differ. */
-static void add_limit(const struct detail *d, limit_of *limit, char *(*unit)(int64_t, char *))
-{
-	int64_t own = limit(d->n), others = limit_of_others(d, limit);
-	char text[UNITS_BYTES];
-
-	if (own <= 0 || others == FACT_UNKNOWN || others == own)
-		return;
-	ADD_FACT(d, "%s here, ", unit(own, text));
-	WRITE(d, "%s on the %s", others > 0 ? unit(others, text) : "no limit",
-	      node_is_master_of(d->m, d->n, d->g) ? "replicas" : "others");
+	if (peer_limit_text(d->m, d->n, limit, theirs)[0])
+		ADD_FACT(d, "%s here, %s", own, theirs);
 }
 
 static void add_blocked_clients(const struct detail *d)
@@ -64,15 +46,18 @@ static void add_blocked_clients(const struct detail *d)
 
 static void memory_facts(const struct detail *d)
 {
-	add_limit(d, maxmemory_of, units_bytes);
+	char own[UNITS_BYTES];
+
+	add_limit(d, LIMIT_MAXMEMORY, units_bytes(d->n->info.maxmemory_bytes, own));
 	add_blocked_clients(d);
 }
 
 static void connection_facts(const struct detail *d)
 {
 	const struct clients *c = node_clients(d->n);
+	char own[UNITS_BYTES];
 
-	add_limit(d, maxclients_of, units_exact);
+	add_limit(d, LIMIT_MAXCLIENTS, units_exact(d->n->info.maxclients, own));
 	for (size_t i = 0; c && i < c->application_count; i++) {
 		const struct application *a = &c->applications[i];
 
@@ -140,6 +125,8 @@ static void replica_beside_sentinel(const struct detail *d)
 const struct placeholder fact_placeholders[] = {
     {"memory facts", memory_facts, NODE},
     {"connection facts", connection_facts, NODE},
+    {"their maxmemory", peers_maxmemory, NODE},
+    {"their maxclients", peers_maxclients, NODE},
     {"disk facts", disk_facts, NODE},
     {"link facts", link_facts, NODE},
     {"lag facts", lag_facts, NODE},

@@ -189,7 +189,23 @@ static void actor(const struct detail *d)
 		WRITE(d, "%s", actor_subject(d->p->expected.actor));
 }
 
+/* Has a value for the master of the Sentinels while it reports the replica role to them. */
+static void replaced_late(const struct detail *d)
+{
+	int64_t in_ms;
+
+	if (!node_is_master_of(d->m, d->n, d->g))
+		return;
+	FOR_EACH_ANSWERING_VIEW(v, d->m, d->g) {
+		if (!sentinel_will_flag_role(&v->facts, &in_ms) || in_ms <= 0)
+			continue;
+		WRITE(d, "the Sentinels try a failover only 20 s after down-after");
+		return;
+	}
+}
+
 const struct placeholder group_placeholders[] = {
+    {"replaced late", replaced_late, NODE | GROUP},
     {"how long", how_long, 0},
     {"when", when, 0},
     {"time limit", time_limit, 0},

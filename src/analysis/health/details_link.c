@@ -177,7 +177,8 @@ static void map_hint(const struct detail *d)
 	struct endpoint guess;
 
 	if (!endpoint_is_set(&n->addr) || n->info_at_ms != 0 || n->is_target ||
-	    !node_connect_fails(n) || !seed || reach_is_missed(d->m, n))
+	    !node_connect_fails(n) || n->link.cause == LINK_CAUSE_DESCRIPTORS || !seed ||
+	    reach_is_missed(d->m, n))
 		return;
 	guess = *node_dial(seed);
 	guess.port = n->addr.port;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/health/availability.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -164,6 +165,13 @@ static void begin(struct outage_scan *r, const struct event *e, enum outage_kind
 	    .lost_ms = e->mono_ms,
 	    .is_confirmed = is_confirmed,
 	    .has_timed_out = silent_ms > LINK_NEVER_REPLIED};
+	/* Clients that are sent to a replica have no master, as in the failover that may follow. */
+	if (e->kind == EVENT_WRITES_REFUSED && e->n[REFUSED_WHY] == DENIED_REPLICA) {
+		b->outage.kind = OUTAGE_NO_MASTER;
+		b->outage.from_ms -= e->n[REFUSED_EARLIER_MS];
+		b->outage.may_be_longer =
+		    !contact_watched_period(r->d, b->outage.from_ms, b->outage.from_ms);
+	}
 	/* Its event has waited for the other servers to reconnect. */
 	if (e->kind == EVENT_LINK_LOST && e->mono_ms == r->contact_ms)
 		b->outage.from_ms = r->heard_ms;

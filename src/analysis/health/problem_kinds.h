@@ -34,7 +34,7 @@
 #define FINISH_MIGRATION "finish the migration[{in full} (:to-copy shows the steps)]"
 #define SAVE_AGAIN       "BGSAVE once it can write to its disk again[{in full} ({disk facts})]"
 #define NAME_REPLICA     "{needed} of {of} Sentinels {sends|send} clients to replica {other}"
-#define MORE_MEMORY      "raise maxmemory[{in full} ({memory facts})]"
+#define MORE_MEMORY      "raise maxmemory[{in full} ({memory facts})| ({their maxmemory})]"
 #define MEMORY_CAUSES                                                                              \
 	.when = WHEN_KEYS_FILL_MEMORY, .causes = {PROBLEM_BUFFERS, PROBLEM_BUS_BUFFERS}
 #define COVER_SLOTS                                                                                \
@@ -245,7 +245,7 @@ REFUSAL(FULL, .name = "full", .state = "FULL",
 	.words = "refuses new clients{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses new clients{for}: {refusal}",
 	.brief = "{node} has reached maxclients", .causes = {PROBLEM_LEAK},
-	.todo = "raise maxclients[{in full} ({connection facts})]",
+	.todo = "raise maxclients[{in full} ({connection facts})| ({their maxclients})]",
 	.evidence = EVIDENCE_CONNECTIONS,
 	.remedies = {REMEDY_SET_MAXCLIENTS, REMEDY_SEE_LOAD, REMEDY_CLIENT_LIST})
 NODE_CRITICAL(

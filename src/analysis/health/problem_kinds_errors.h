@@ -130,7 +130,8 @@ NODE_WARNING(
     REJECTS_CLIENTS, .name = "turns-away", .event = EVENT_CLIENTS_REFUSED, .affects_clients = true,
     .words = "refused {count} {connection|connections} in {time}: maxclients was reached[; {todo}]",
     .brief = "refuses connections", .causes = {PROBLEM_LEAK},
-    .todo = "raise maxclients[{in full} ({connection facts})]", .evidence = EVIDENCE_CONNECTIONS,
+    .todo = "raise maxclients[{in full} ({connection facts})| ({their maxclients})]",
+    .evidence = EVIDENCE_CONNECTIONS,
     .remedies = {REMEDY_SET_MAXCLIENTS, REMEDY_SEE_LOAD, REMEDY_CLIENT_LIST})
 NODE_WARNING(CLOSES_CLIENTS, .name = "closes-clients", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,

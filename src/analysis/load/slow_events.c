@@ -82,7 +82,8 @@ static void log_stall(struct model *m, const struct node *n, int64_t ms, const c
 	if (n->load->slow_ms != 0)
 		return;
 	text_format(detail, sizeof(detail), "busy for %s with %s", units_duration(ms, took), cause);
-	model_node_event(m, EVENT_STOOD_STILL, n, detail);
+	model_event_of(m, n,
+		       (struct event_args){.kind = EVENT_STOOD_STILL, .detail = detail, .n = {ms}});
 }
 
 /* Drops leading spans that are stale or not slow, so that the list starts with a slow span. */

@@ -208,7 +208,8 @@ bool access_describe(const struct model *m, const struct deployment *d, char *ou
 	if (first)
 		text_format(out, size, "no access to %zu of %zu servers: %s", count,
 			    d->member_count,
-			    node_rejects_login(first) ? connect_advice(m, first)
+			    node_rejects_login(first) || first->link.cause == LINK_CAUSE_DESCRIPTORS
+				? connect_advice(m, first)
 			    : node_denies_info(first) ? "grant the user +info +role"
 						      : "use --proxy or --map");
 	return has_master;

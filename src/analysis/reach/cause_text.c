@@ -6,6 +6,7 @@
 #include "base/units.h"
 #include "model/inventory/node_labels.h"
 #include "analysis/cluster/bus.h"
+#include "analysis/health/connect_advice.h"
 #include "analysis/health/down_since.h"
 #include "analysis/maintenance/host.h"
 
@@ -172,16 +173,22 @@ static void describe_own_loss(const struct root_cause *c, struct cause_text *t)
 	}
 }
 
-/* An error from the proxy, such as an expired login, is more specific than any network advice. */
-static void advise_on_proxy_error(const struct model *m, const struct root_cause *c,
-				  struct cause_text *t)
+/* An error of redoubt's own host or proxy, such as an expired login, outranks any network advice. */
+static void advise_on_own_error(const struct model *m, const struct root_cause *c,
+				struct cause_text *t)
 {
 	const struct node *n = model_node(m, c->subject.node_ids[0]);
 
-	if (c->kind != ROOT_REDOUBT_CUT_OFF || !n || n->link.cause != LINK_CAUSE_PROXY)
+	if (c->kind != ROOT_REDOUBT_CUT_OFF || !n)
 		return;
-	PUT(t->todo, "fix %s", n->link.reason);
-	PUT(t->todo_brief, "fix the port-forward to %s", t->subject);
+	if (n->link.cause == LINK_CAUSE_DESCRIPTORS) {
+		PUT(t->brief, "redoubt has too many open files to reach %s", t->subject);
+		PUT(t->todo, "%s", connect_advice(m, n));
+		PUT(t->todo_brief, "raise ulimit -n for redoubt");
+	} else if (n->link.cause == LINK_CAUSE_PROXY) {
+		PUT(t->todo, "fix %s", n->link.reason);
+		PUT(t->todo_brief, "fix the port-forward to %s", t->subject);
+	}
 }
 
 static void advise_on_versions(const struct model *m, const struct root_cause *c,
@@ -258,7 +265,7 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 	if (c->kind > ROOT_HOST_DOWN && c->is_only_replication)
 		ADD(out->brief, ": network, port, TLS or address");
 	advise_briefly(c, out);
-	advise_on_proxy_error(s->m, c, out);
+	advise_on_own_error(s->m, c, out);
 	advise_on_versions(s->m, c, out);
 	PUT(out->full, "%s", out->brief);
 	if (c->since_ms != 0 && !s->without_ages && s->now_ms >= c->since_ms)

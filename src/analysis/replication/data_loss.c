@@ -2,8 +2,10 @@
 
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "model/failover/failovers.h"
 #include "model/lost_writes/lost_writes.h"
 #include "analysis/copies/copies.h"
 #include "analysis/failover/ranking.h"
@@ -263,7 +265,25 @@ static void append_remaining_copy(const struct model *m, const struct loss_recor
 					 : "no reachable replica has them");
 }
 
-static void write_text(const struct model *m, const struct group *g, const char *age,
+/* A failover's loss shows only when the old master's data is final, often at its demotion. */
+static int64_t caused_ms(const struct model *m, const struct group *g)
+{
+	const struct loss_record *r = &g->loss.record;
+
+	if (r->is_restart || was_detached(m, g, r))
+		return r->at_ms;
+	for (size_t i = model_failover_count(m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
+		int64_t at_ms = failover_replaced_ms(f);
+
+		if (f->group_id == g->id && at_ms != 0 && at_ms <= r->at_ms)
+			return f->verdict == VERDICT_LOST && !failover_is_inferred(f) ? at_ms
+										      : r->at_ms;
+	}
+	return r->at_ms;
+}
+
+static void write_text(const struct model *m, const struct group *g, int64_t now_ms,
 		       struct data_loss *out)
 {
 	const struct loss_record counted = {.lost.keys = out->before,
@@ -272,8 +292,9 @@ static void write_text(const struct model *m, const struct group *g, const char 
 	/* Older key frames have only the counts. */
 	const struct loss_record *r =
 	    g->loss.record.verdict == VERDICT_LOST ? &g->loss.record : &counted;
-	char amount[96];
+	char amount[96], age[UNITS_BYTES];
 
+	units_age(max_i64(now_ms - out->since_ms, 0), age);
 	if (out->cause == LOSS_HINT) {
 		text_format(out->summary, sizeof(out->summary),
 			    "the master %s %s ago, and its older replica had data",
@@ -305,6 +326,8 @@ static void write_text(const struct model *m, const struct group *g, const char 
 	out->summary_len = strlen(out->text) - out->summary_at;
 	write_amount(&g->loss, r, true, amount, sizeof(amount));
 	append_total(&g->loss, amount, sizeof(amount));
+	if (r == &g->loss.record)
+		units_age(max_i64(now_ms - caused_ms(m, g), 0), age);
 	text_format(out->summary, sizeof(out->summary), "a %s %s ago lost %s%s",
 		    r->is_restart           ? "restart"
 		    : was_detached(m, g, r) ? "resync"
@@ -473,7 +496,6 @@ bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
 		  struct data_loss *out)
 {
 	const struct loss *l = &g->loss;
-	char age[UNITS_BYTES];
 	*out = (struct data_loss){.before = FACT_UNKNOWN, .now = FACT_UNKNOWN};
 	if (l->since_ms == 0 || now_ms - l->since_ms > DATA_LOSS_ALERT_MS)
 		return false;
@@ -488,7 +510,7 @@ bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
 	const struct node *holder = l->cause < LOSS_DELETED ? find_node_with_keys(m, g) : NULL;
 	out->holder_id = holder != NULL ? holder->id : 0;
 	out->at_master = holder != NULL && node_says_master(holder);
-	write_text(m, g, units_age(now_ms > l->since_ms ? now_ms - l->since_ms : 0, age), out);
+	write_text(m, g, now_ms, out);
 	return true;
 }
 

@@ -6,8 +6,10 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 #include "base/mem.h"
+#include "base/port.h"
 #include "base/text.h"
 #include "io/net/resolver.h"
 #include "io/net/tls.h"
@@ -166,13 +168,27 @@ static void connect_first(struct link *l)
 		connect_next(l);
 }
 
+/* Without a descriptor, getaddrinfo reports an unknown name. Returns the real error, or 0. */
+static int descriptor_error(void)
+{
+	int fd = port_socket(AF_INET);
+
+	if (fd < 0)
+		return errno == EMFILE || errno == ENFILE ? errno : 0;
+	close(fd);
+	return 0;
+}
+
 static void look_up_failed(struct link *l, const char *why)
 {
 	char text[REASON_BYTES], whole[REASON_BYTES];
+	int err = descriptor_error();
 
-	snprintf(text, sizeof(text), "name lookup: %s", why);
+	snprintf(text, sizeof(text), "name lookup: %s", err != 0 ? strerror(err) : why);
 	text_format(whole, sizeof(whole), "%s", text);
-	if (link_has_proxy(l))
+	if (err != 0)
+		l->stream.cause = LINK_CAUSE_DESCRIPTORS;
+	else if (link_has_proxy(l))
 		link_proxy_reason(l, text, whole);
 	else
 		l->stream.cause = LINK_CAUSE_LOOKUP;

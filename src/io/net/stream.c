@@ -13,6 +13,8 @@
 static enum stream_status fail(struct stream *s, int err)
 {
 	s->err = err;
+	if (err == EMFILE || err == ENFILE)
+		s->cause = LINK_CAUSE_DESCRIPTORS;
 	return STREAM_ERROR;
 }
 

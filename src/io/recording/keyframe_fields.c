@@ -19,7 +19,7 @@ ENUM_NAMES(question, ASK_COUNT, QUESTIONS(X));
 ENUM_NAMES(link_state, LINK_PROTOCOL + 1, "none", "resolving", "connecting", "up", "failed", "lost",
 	   "silent", "auth-error", "protocol");
 ENUM_NAMES(link_cause, LINK_CAUSE_COUNT, "none", "other", "refused", "wants-tls", "no-tls", "authority", "name",
-	   "authority-and-name", "own-certificate", "proxy", "lookup", "hung");
+	   "authority-and-name", "own-certificate", "proxy", "lookup", "hung", "descriptors");
 ENUM_NAMES(server_error, ERROR_PAUSED + 1, "none", "other", "noauth", "wrongpass", "no-password-set",
 	   "noperm", "loading", "busy", "masterdown", "readonly", "clusterdown", "inprog",
 	   "nogoodslave", "noquorum", "unknown-command", "denied", "maxclients", "tls", "misconf",

@@ -203,20 +203,6 @@ bool client_writes_to_writable_replica(const struct node *n)
 
 /* --- counting --------------------------------------------------------------------------------- */
 
-/* Counts the group's disconnected replicas and Sentinels, which may be using an old password. */
-static int64_t count_disconnected_members(const struct model *m, const struct node *n)
-{
-	const struct group *g = model_group(m, n->group_id);
-	int64_t count = 0;
-
-	FOR_EACH_MEMBER(replica, m, g)
-		count += replica != n && replica->info.role == ROLE_REPLICA &&
-			 replica->info.master_link_up != 1;
-	for (size_t i = 0; g && i < g->view_count; i++)
-		count += (g->views[i].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) != 0;
-	return count;
-}
-
 /*
  * True if another Sentinel flags this Sentinel as down or disconnected, perhaps because of a wrong
  * password.
@@ -237,6 +223,45 @@ static bool is_unreachable_for_a_peer(const struct model *m, const struct node *
 	return false;
 }
 
+bool member_is_locked_out(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (!node_rejects_login(n) || n->link.error != ERROR_WRONGPASS)
+		return false;
+	if (n->is_sentinel)
+		return is_unreachable_for_a_peer(m, n);
+	return master && master != n && node_answers(master) && master->info.role == ROLE_MASTER &&
+	       n->lag_at_ms != master->info_at_ms;
+}
+
+static int64_t count_locked_sentinels(const struct model *m, const struct node *n)
+{
+	int64_t count = 0;
+
+	if (model_deployment(m, n->deployment_id)->kind != KIND_SENTINEL)
+		return 0;
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		count += other->is_sentinel && member_is_locked_out(m, other);
+	return count;
+}
+
+/* Counts the group's disconnected replicas and Sentinels, which may be using an old password. */
+static int64_t count_disconnected_members(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	int64_t count = count_locked_sentinels(m, n);
+
+	FOR_EACH_MEMBER(replica, m, g)
+		count += replica != n &&
+			 (member_is_locked_out(m, replica) || (replica->info.role == ROLE_REPLICA &&
+							       replica->info.master_link_up != 1));
+	for (size_t i = 0; g && i < g->view_count; i++)
+		count += (g->views[i].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) != 0;
+	return count;
+}
+
 /*
  * True if n answers the PING of a Sentinel only with errors. That Sentinel repeats its refused
  * commands at every tick, and INFO does not tell them from those of a client.
@@ -255,7 +280,7 @@ static bool refuses_a_sentinel(const struct model *m, const struct node *n)
 		if (group_view_answers(m, v) && (group_view_is_refused(v) || is_down_by_errors))
 			return true;
 	}
-	return false;
+	return count_locked_sentinels(m, n) > 0;
 }
 
 /* A replica without masterauth tries again without a pause, dozens of times a second. */

@@ -39,6 +39,11 @@ bool client_errors_await_culprit(const struct model *m, const struct node *n,
  * This is provisional: the next denied command may be an essential one.
  */
 bool client_errors_seem_harmless(const struct node *n);
+/*
+ * True for a running replica or Sentinel that refuses redoubt's password, and that its master or
+ * its peers have lost too. Its own logins then fail at the other servers.
+ */
+bool member_is_locked_out(const struct model *m, const struct node *n);
 /* True for a replica that accepts writes from clients. */
 bool node_is_writable_replica(const struct node *n);
 /*

@@ -200,6 +200,10 @@ enum { REFUSED_QUESTION };          /* +refused: enum question */
  * LINK_NEVER_REPLIED, or the time since the last reply if it is a timeout. */
 enum { LINK_IS_MINOR, LINK_SERVERS, LINK_IS_SETUP, LINK_SILENT_MS = LINK_IS_SETUP };
 #define LINK_NEVER_REPLIED 2
+/* +writes-refused: for how long writes had been refused already; the enum denial */
+enum { REFUSED_EARLIER_MS, REFUSED_WHY };
+/* +stood-still: its length */
+enum { STALL_LENGTH_MS };
 /* +action of a check: 1 if it has no result yet; the place of the result in the detail */
 enum { CHECK_IS_PENDING, CHECK_RESULT_AT, CHECK_RESULT_BYTES };
 

@@ -87,7 +87,9 @@ static bool is_a_replica_now(const struct model *m, const struct failover_record
 		return false;
 	bool is_same_process = served_ms != 0 && node_started_ms(n) != 0 && !node_may_have_started_since(n, served_ms);
 
-	return is_same_process || n->role_ms > n->returned_ms + PEERS_CONNECT_MS;
+	bool saw_change = deployment_saw_since(model_deployment(m, f->deployment_id), n->role_ms) != 0;
+
+	return is_same_process || (saw_change && n->role_ms > n->returned_ms + PEERS_CONNECT_MS);
 }
 
 /* Its view names the old master until the very end, and says whether an operator forced it. */

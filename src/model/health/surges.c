@@ -9,6 +9,7 @@
 #include "base/units.h"
 #include "model/clients/client_errors.h"
 #include "model/clients/clients.h"
+#include "model/health/peer_limits.h"
 #include "model/series.h"
 #include "model/store.h"
 
@@ -93,7 +94,8 @@ static void check_evictions(struct node_surges *s, const struct surge_sample *sa
 	int64_t span_ms = sample->m->now_ms - sample->since_ms,
 		evicted = max_i64(f->evicted_keys, 0);
 	double rate = (double)(evicted - s->evicted.count) / seconds(span_ms), most_usual, least;
-	char detail[120], now[UNITS_BYTES], usual[UNITS_BYTES], most[UNITS_BYTES];
+	char detail[120 + PEER_LIMIT_BYTES], now[UNITS_BYTES], usual[UNITS_BYTES],
+	    most[UNITS_BYTES];
 
 	if (s->evicts_usual < 0)
 		s->evicts_usual = initial_usual_rate(s, f, rate);
@@ -105,6 +107,7 @@ static void check_evictions(struct node_surges *s, const struct surge_sample *sa
 		    detail, sizeof(detail), "evicts %s keys/s, usually %s: maxmemory %s is full",
 		    units_count((int64_t)rate, now), units_count((int64_t)s->evicts_usual, usual),
 		    units_bytes(f->maxmemory_bytes, most));
+		peer_limit_append(sample->m, sample->n, LIMIT_MAXMEMORY, detail, sizeof(detail));
 		model_node_event(sample->m, EVENT_EVICTIONS, sample->n, detail);
 	}
 	s->evicted.count = evicted;
@@ -119,7 +122,7 @@ static void check_refusals(struct node_surges *s, const struct surge_sample *sam
 {
 	const struct info_facts *f = &sample->n->info;
 	int64_t refused = max_i64(f->rejected_connections, 0), more = refused - s->refused.count;
-	char detail[120], count[UNITS_BYTES], span[UNITS_BYTES];
+	char detail[120 + PEER_LIMIT_BYTES], count[UNITS_BYTES], span[UNITS_BYTES];
 
 	if (surge_grows(&s->refused, sample, more > 0)) {
 		snprintf(detail, sizeof(detail),
@@ -129,6 +132,7 @@ static void check_refusals(struct node_surges *s, const struct surge_sample *sam
 			 clients_refused_by_protected_mode(sample->n) ? "likely by protected mode; "
 								      : "",
 			 (long long)f->maxclients);
+		peer_limit_append(sample->m, sample->n, LIMIT_MAXCLIENTS, detail, sizeof(detail));
 		model_node_event(sample->m, EVENT_CLIENTS_REFUSED, sample->n, detail);
 	}
 	s->refused.count = refused;

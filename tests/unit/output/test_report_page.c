@@ -656,6 +656,94 @@ static void the_end_of_a_hang_is_no_slowness(void **state)
 	expect("21003: hung or unreachable", "is slow");
 }
 
+static void hang_and_stall(int64_t stall_ms)
+{
+	struct world w = standalone_world();
+
+	tick(&w, 20000);
+	info_master(&w, OLD, 5000, "");
+	w.now += 3000;
+	link_state(&w, id_at(&w, OLD), LINK_SILENT, "no reply");
+	w.now += 9000;
+	link_up(&w, OLD);
+	info_master(&w, OLD, 5000, "");
+	model_event_of(w.m, node_at(&w, OLD),
+		       (struct event_args){
+			   .kind = EVENT_STOOD_STILL, .detail = "busy with KEYS", .n = {stall_ms}});
+	write_page(&w);
+}
+
+static void a_command_explains_only_a_silence_of_its_length(void **state)
+{
+	(void)state;
+	hang_and_stall(11000);
+	expect("**Cause:** 21001 (master): busy with KEYS", "hung");
+	hang_and_stall(1000);
+	expect("**Cause:** 21001 (master): hung or unreachable", "(master): busy");
+}
+
+static void a_script_explains_the_silence_before_its_busy_replies(void **state)
+{
+	struct world w = standalone_world();
+	struct observation o;
+
+	(void)state;
+	tick(&w, 20000);
+	info_master(&w, OLD, 5000, "");
+	w.now += 3000;
+	link_state(&w, id_at(&w, OLD), LINK_SILENT, "no reply");
+	w.now += 2500;
+	link_up(&w, OLD);
+	o = observe(&w, ASK_INFO, id_at(&w, OLD));
+	o.answer = ANSWER_REFUSED;
+	o.error = ERROR_BUSY;
+	o.text = "BUSY Redis is busy running a script. You can only call SCRIPT KILL";
+	apply(&w, &o);
+	tick(&w, 5000);
+	write_page(&w);
+	expect("**Cause:** 21001 (master): a script blocks it", "refuses writes");
+}
+
+static void a_replica_as_master_is_an_outage(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	for (int second = 0; second < 25; second++) {
+		info_replica_as(&w, id_at(&w, OLD), "standalone", OLD, HOST, NEW, 5000,
+				"master_link_status:down\r\n");
+		for (int port = 26001; port <= 26003; port++)
+			masters(&w, port, OLD, 0, 0);
+		tick(&w, 1000);
+	}
+	message(&w, 26001, "+sdown", ABOUT_MASTER);
+	message(&w, 26001, "+odown", ABOUT_MASTER " #quorum 2/2");
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+elected-leader", ABOUT_MASTER);
+	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
+	message(&w, 26001, "+promoted-slave", ABOUT_REPLICA);
+	write_page(&w);
+	expect("no master for at least 25 s", "on request");
+	expect("was promoted by the Sentinels", "**Cause:** not known");
+}
+
+static void a_long_series_of_promotions_has_a_total(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	for (int i = 0; i < 100; i++) {
+		int old = i % 2 ? NEW : OLD, next = i % 2 ? OLD : NEW;
+
+		tick(&w, 5000);
+		info_replica(&w, old, next, 5000);
+		info_master(&w, next, 5000, "");
+	}
+	tick(&w, 5000);
+	write_page(&w);
+	expect("**Action:** 100 promotions in all, from ", "incidents");
+}
+
 static void nobody_is_blamed_for_a_closed_connection(void **state)
 {
 	struct world w = standalone_world();
@@ -923,6 +1011,10 @@ int main(void)
 	    cmocka_unit_test(kept_writes_are_not_also_lost),
 	    cmocka_unit_test(a_removed_shard_can_lose_all_keys),
 	    cmocka_unit_test(a_silence_before_a_restart_gets_no_guess),
+	    cmocka_unit_test(a_command_explains_only_a_silence_of_its_length),
+	    cmocka_unit_test(a_script_explains_the_silence_before_its_busy_replies),
+	    cmocka_unit_test(a_replica_as_master_is_an_outage),
+	    cmocka_unit_test(a_long_series_of_promotions_has_a_total),
 	    cmocka_unit_test(nobody_is_blamed_for_a_closed_connection),
 	    cmocka_unit_test(reconnections_are_no_blocked_link),
 	    cmocka_unit_test(a_diagnosis_has_no_count_and_no_exact_start),

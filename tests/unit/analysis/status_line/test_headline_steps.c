@@ -1,5 +1,6 @@
 /* Tests which step the headline gives for a fault. */
 #include "analysis/alert/active_alert.h"
+#include "model/health/peer_limits.h"
 #include "tests/unit/helpers/headlines.h"
 
 /* A port forward closes while the master keeps running. */
@@ -53,6 +54,48 @@ static void poll_memory(struct world *w, int used, int blocked)
 	      INFO_HEAD "blocked_clients:%d\r\nused_memory:%d\r\nmaxmemory:41943040\r\n"
 			"maxmemory_policy:noeviction\r\nrole:master\r\nconnected_slaves:0\r\n",
 	      "standalone", 1, blocked, used);
+}
+
+static void own_file_limit_replaces_network_advice(void **state)
+{
+	struct world w = sentinel_world();
+	struct link_facts facts = {.state = LINK_FAILED, .cause = LINK_CAUSE_DESCRIPTORS};
+	struct observation o = observe(&w, ASK_LINK, id_at(&w, 21001));
+
+	(void)state;
+	o.u.link = &facts;
+	o.error = ERROR_OTHER;
+	o.text = "Too many open files";
+	apply(&w, &o);
+	for (int i = 0; i < 8; i++) {
+		tick(&w, 1000);
+		for (int port = 26001; port <= 26003; port++)
+			masters(&w, port, 21001, 0, 0);
+	}
+	assert_has(rendered(&w, true), "ulimit -n");
+	assert_null(strstr(printed_plan(&w), "restore the connection"));
+	world_end(&w);
+}
+
+static void a_limit_below_different_ones_is_compared(void **state)
+{
+	struct world w = sentinel_world();
+	char text[PEER_LIMIT_BYTES];
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 10,
+			INFO_LINKED "maxmemory:209715200\r\n");
+	info_replica_as(&w, id_at(&w, 21003), "standalone", 21003, HOST, 21001, 10,
+			INFO_LINKED "maxmemory:0\r\n");
+	infof(&w, id_at(&w, 21001),
+	      INFO_HEAD "used_memory:42000000\r\nmaxmemory:41943040\r\nmaxmemory_policy:"
+			"noeviction\r\nrole:master\r\n",
+	      "standalone", 21001);
+	assert_has(printed_plan(&w), "MB here, 200 MB or more on the replicas");
+	assert_string_equal(peer_limit_text(w.m, node_at(&w, 21002), LIMIT_MAXMEMORY, text),
+			    "no limit on some others");
+	assert_string_equal(peer_limit_text(w.m, node_at(&w, 21003), LIMIT_MAXMEMORY, text), "");
+	world_end(&w);
 }
 
 static void full_memory_comes_with_its_deciding_facts(void **state)
@@ -382,6 +425,8 @@ int main(void)
 	    cmocka_unit_test(master_reached_by_peers_advises_network_check),
 	    cmocka_unit_test(proxy_error_replaces_network_advice),
 	    cmocka_unit_test(full_memory_advises_raising_maxmemory),
+	    cmocka_unit_test(own_file_limit_replaces_network_advice),
+	    cmocka_unit_test(a_limit_below_different_ones_is_compared),
 	    cmocka_unit_test(full_memory_comes_with_its_deciding_facts),
 	    cmocka_unit_test(alert_without_a_step_carries_the_facts),
 	    cmocka_unit_test(advice_for_lost_replica_depends_on_link_state),

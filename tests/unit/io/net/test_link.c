@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <sys/resource.h>
 #include <time.h>
 
 #include "tests/unit/helpers/link_owner.h"
@@ -84,6 +85,28 @@ static void refused(void **state)
 		ev_run(o.loop, EVRUN_ONCE);
 	}
 	assert_int_equal(times_in(&o, LINK_FAILED), 1);
+	owner_done(&o);
+}
+
+static void out_of_descriptors(void **state)
+{
+	int port = live_free_port();
+	struct rlimit before;
+	struct owner o;
+
+	(void)state;
+	owner_init(&o);
+	dial(&o, port);
+	RUN_UNTIL(&o, is_in(&o, LINK_FAILED));
+	assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
+	int first_free = dup(STDERR_FILENO);
+
+	close(first_free);
+	assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){ (rlim_t)first_free, before.rlim_max }), 0);
+	link_retry_now(o.link);
+	RUN_UNTIL(&o, strcmp(o.reason, strerror(EMFILE)) == 0);
+	assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
+	assert_int_equal(link_cause(o.link), LINK_CAUSE_DESCRIPTORS);
 	owner_done(&o);
 }
 
@@ -452,6 +475,7 @@ int main(void)
 		cmocka_unit_test(one_write_a_turn),
 		cmocka_unit_test(too_many_pending),
 		cmocka_unit_test(refused),
+		cmocka_unit_test(out_of_descriptors),
 		cmocka_unit_test(name_unknown),
 		cmocka_unit_test(connected_but_silent),
 		cmocka_unit_test(exit_after_a_hang_is_a_refusal),

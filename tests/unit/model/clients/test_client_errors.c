@@ -205,6 +205,39 @@ static void infrequent_login_failures_log_one_event(void **state)
 	world_end(&w);
 }
 
+/* 21002 has another password, and the master lists only 21003. */
+static struct world with_locked_replica(int errors_per_s)
+{
+	struct world w = listed_world();
+	struct link_facts facts = {.state = LINK_AUTH_ERROR};
+	struct observation o = observe(&w, ASK_LINK, id_at(&w, 21002));
+
+	o.u.link = &facts;
+	o.error = ERROR_WRONGPASS;
+	o.text = "WRONGPASS";
+	apply(&w, &o);
+	tick(&w, 5000);
+	for (int second = 0; second <= 3; second++) {
+		tick(&w, 1000);
+		report_error_count(&w, 21001, "WRONGPASS", second * errors_per_s);
+	}
+	deny_request(&w, 21001, ASK_ACL_LOG);
+	return w;
+}
+
+static void member_with_another_password_is_no_client(void **state)
+{
+	struct world w = with_locked_replica(2);
+
+	(void)state;
+	assert_null(client_errors_of(node_at(&w, 21001), FAULT_WRONG_PASSWORD));
+	assert_has(printed_plan(&w), "compare its passwords");
+	world_end(&w);
+	w = with_locked_replica(50);
+	assert_non_null(client_errors_of(node_at(&w, 21001), FAULT_WRONG_PASSWORD));
+	world_end(&w);
+}
+
 static void errors_at_startup_are_reported_after_two_polls(void **state)
 {
 	struct world w = listed_world();
@@ -544,6 +577,7 @@ int main(void)
 	    cmocka_unit_test(writes_to_writable_replica_are_reported),
 	    cmocka_unit_test(single_error_burst_is_not_reported),
 	    cmocka_unit_test(infrequent_login_failures_log_one_event),
+	    cmocka_unit_test(member_with_another_password_is_no_client),
 	    cmocka_unit_test(errors_at_startup_are_reported_after_two_polls),
 	    cmocka_unit_test(noauth_is_reported_only_above_health_check_rate),
 	    cmocka_unit_test(noauth_from_replica_reconnects_is_ignored),
