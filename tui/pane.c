@@ -95,17 +95,17 @@ static int text_end(const struct pane *p, int x, int columns)
 
 int pane_text(const struct pane *p, int y, int x, int columns, enum style_role role, const char *text)
 {
-	int end = text_end(p, x, columns), room, limit;
-	size_t taken;
+	int end = text_end(p, x, columns);
+	const char *last;
 	bool cut;
 
 	if (!text || !has_row(p, y) || x >= end)
 		return x;
-	room = end - x;
-	taken = text_fit(text, room);
-	cut = text[taken] != '\0';
-	limit = cut ? end - 1 : end; /* a column for the mark */
-	while (*text) {
+	last = text + text_fit(text, end - x);
+	cut = *last != '\0';
+	if (cut) /* a column for the mark */
+		last = text + text_fit_words(text, end - x - 1);
+	while (text < last) {
 		uint32_t code = text_next(&text);
 		int width = text_is_control(code) ? 1 : text_char_width(code);
 		if (width == 0) {
@@ -113,8 +113,6 @@ int pane_text(const struct pane *p, int y, int x, int columns, enum style_role r
 				screen_put_mark(p->screen, p->y + y, p->x + x - 1, code);
 			continue;
 		}
-		if (x + width > limit)
-			break;
 		put(p, y, x, role, text_is_control(code) ? '?' : code, width);
 		x += width;
 	}
@@ -146,6 +144,16 @@ void pane_text_right(const struct pane *p, int y, int x, int columns, enum style
 		pane_text(p, y, x + room - width, width, role, text);
 	else
 		pane_text(p, y, x, room, role, text);
+}
+
+void pane_text_over(const struct pane *p, int y, int x, enum style_role role, const char *text)
+{
+	for (int at = x; has_row(p, y) && at >= 0 && at < p->width; at--) {
+		if (screen_code_at(p->screen, p->y + y, p->x + at) == ' ')
+			break;
+		put(p, y, at, screen_role_at(p->screen, p->y + y, p->x + at), ' ', 1);
+	}
+	pane_text(p, y, x, -1, role, text);
 }
 
 const char *glyph_text(const struct screen *s, enum glyph g)

@@ -33,7 +33,8 @@ struct pane pane_sub(const struct pane *p, int y, int x, int height, int width);
 void pane_fill(const struct pane *p, enum style_role role); /* blanks */
 /* A solid area in a fill role (style_fill); a pattern on a terminal without colours. */
 void pane_solid(const struct pane *p, enum style_role role);
-/* Draws text from column x, at most `columns` wide (-1: to the edge); "…" (ASCII "~") marks a cut.
+/* Draws text from column x, at most `columns` wide (-1: to the edge); "…" (ASCII "~") marks a cut,
+ * which is at the end of a word (text_fit_words).
  * Returns the column after the last one drawn. */
 int pane_text(const struct pane *p, int y, int x, int columns, enum style_role role, const char *text);
 int pane_textf(const struct pane *p, int y, int x, int columns, enum style_role role,
@@ -41,6 +42,8 @@ int pane_textf(const struct pane *p, int y, int x, int columns, enum style_role 
 /* Right-aligned in columns x .. x+columns-1. */
 void pane_text_right(const struct pane *p, int y, int x, int columns, enum style_role role,
 		     const char *text);
+/* Draws over other text, and erases the word that it would cut. */
+void pane_text_over(const struct pane *p, int y, int x, enum style_role role, const char *text);
 int pane_glyph(const struct pane *p, int y, int x, enum style_role role, enum glyph g); /* x + 1 */
 /* The glyph as text, for composing strings. */
 const char *glyph_text(const struct screen *s, enum glyph g);

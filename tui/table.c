@@ -205,7 +205,8 @@ static void draw_title(const struct table *t, size_t i, const struct pane *p, in
 			x++;
 		room = used;
 	}
-	if (from > 0 && (x <= from || used == 0))
+	/* A part of a word names no column. */
+	if ((used > room && !sorted) || (from > 0 && (x <= from || used == 0)))
 		return;
 	if (from > 0)
 		pane_textf(p, 0, x - 1, -1, STYLE_DIM, "%*s", used + sorted + 2, "");

@@ -290,14 +290,27 @@ size_t text_clause(const char *s, int columns)
 	return clause_end(s, columns, ":;,.");
 }
 
-void text_cut(const char *s, int columns, const char *mark, char *out, size_t size)
+size_t text_fit_words(const char *s, int columns)
 {
-	size_t fits = text_fit(s, columns - text_width(mark)), end = fits;
+	size_t fits = text_fit(s, columns), end = fits;
 
+	if (!s[fits])
+		return fits;
 	while (end > 0 && s[end] != ' ')
 		end--;
-	if (end * 2 < fits) /* one long word */
-		end = fits;
+	const char *word = s + end + (s[end] == ' ');
+
+	if (end < fits && text_fit(word, columns) < strcspn(word, " "))
+		return fits;
+	while (end > 0 && strchr(" ,;:", s[end - 1]))
+		end--;
+	return end;
+}
+
+void text_cut(const char *s, int columns, const char *mark, char *out, size_t size)
+{
+	size_t end = text_fit_words(s, columns - text_width(mark));
+
 	if (text_width(s) <= columns)
 		text_format(out, size, "%s", s);
 	else

@@ -37,6 +37,8 @@ int text_width(const char *s);
 int text_char_width(uint32_t code);
 /* Bytes of the longest prefix of s that takes at most `columns` columns. */
 size_t text_fit(const char *s, int columns);
+/* Likewise, but ending with a word. Only a word that is wider than `columns` by itself, such as an id, is cut. */
+size_t text_fit_words(const char *s, int columns);
 /* Likewise, but ending with a clause: "down 5 s" of "down 5 s: no reply"; 0: not even the first one fits. */
 size_t text_clause(const char *s, int columns);
 /* Copies s; if it is too wide, whole words and the mark. */

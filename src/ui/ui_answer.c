@@ -163,7 +163,8 @@ static void add_host_hint(const struct model *m, struct answer_dialog *a)
 	}
 	if (others > 0)
 		sheet_line_add(a->content, HEALTH_UNKNOWN, "whole host",
-			       "type %s before the answer", node_short_host(m, first));
+			       "to include all its servers, type %s before the answer",
+			       node_short_host(m, first));
 }
 
 /* Follows the current plan, so that the instructions disappear with their step. */
@@ -178,8 +179,8 @@ static void add_instructions(const struct ui *ui, struct answer_dialog *a)
 	for (size_t i = 0; plan && i < plan->step_count; i++) {
 		if (plan->steps[i].kind != a->kind || !describe_part(ui, a, &plan->steps[i], &text))
 			continue;
-		sheet_line_add(a->content, HEALTH_UNKNOWN, "step", "%s: %s", text.text,
-			       text.reason);
+		sheet_line_add(a->content, HEALTH_UNKNOWN, "step", "%s", text.text);
+		sheet_line_add_once(a->content, HEALTH_UNKNOWN, "note", text.reason);
 		if (text.loss[0])
 			sheet_line_add(a->content, HEALTH_WARNING, "can lose", "%s", text.loss);
 		for (size_t k = 0; k < plan->steps[i].server_count; k++) {
@@ -211,7 +212,7 @@ static bool find_backup(const struct ui *ui, const struct answer_dialog *a, uint
 	return false;
 }
 
-/* These lines are long, so they come last, where they push no instruction off a small screen. */
+/* These lines are long, so they are among the commands, which a small screen shows on request. */
 static void add_backup_lines(const struct ui *ui, struct answer_dialog *a)
 {
 	struct plan_step step;
@@ -270,12 +271,13 @@ static void describe(const struct ui *ui, struct answer_dialog *a)
 			       "a server that is only cut off may still serve clients");
 	if (a->count > 1 && s->confirm[0])
 		sheet_line_add(s, HEALTH_UNKNOWN, "only some",
-			       "type their names or hosts before the answer");
+			       "to answer for some only, type their names or hosts first");
 	if (accepts(a, ANSWER_GONE))
 		add_host_hint(ui->app->model, a);
 	if (can_give_up(a))
 		sheet_line_add(s, HEALTH_UNKNOWN, "Tab", "%s",
-			       a->page == PAGE_STEP ? "continue without it" : "back to the step");
+			       a->page == PAGE_STEP ? "continue without this server"
+						    : "back to the step");
 	if (a->page == PAGE_STEP)
 		add_backup_lines(ui, a);
 	s->own_words = !s->confirm[0];

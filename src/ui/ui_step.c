@@ -366,10 +366,10 @@ static void describe_kept_files(const struct plan_step *step, const struct node 
 {
 	char text[SENTENCE_BYTES];
 
-	ADD_LINE("back up",
-		 "its data files first: run the line below (y copies it) %s. " KEPT_FILES_CONDITION,
+	ADD_LINE("backup",
+		 "press y to copy the backup command, and run it %s. " KEPT_FILES_CONDITION,
 		 kept_files_text(n, step->servers->kept_files, text));
-	sheet_line_add_once(s, HEALTH_UNKNOWN, "if no space", KEPT_FILES_NO_SPACE);
+	sheet_line_add_once(s, HEALTH_UNKNOWN, "if disk full", KEPT_FILES_NO_SPACE);
 }
 
 void ui_describe_backup_line(const struct ui *ui, const struct plan_step *step, bool names_host,
@@ -380,10 +380,13 @@ void ui_describe_backup_line(const struct ui *ui, const struct plan_step *step, 
 
 	if (!n || !step->is_ready)
 		return;
+	size_t first = s->line_count;
+
 	if (names_host)
-		ADD_LINE("line for", "%s, port %u", node_host(n), n->addr.port);
+		sheet_line_add(s, HEALTH_OK, "for", "%s, port %u", node_host(n), n->addr.port);
 	kept_files_line(n, step->servers->kept_files, &line);
-	ADD_LINE("y copies", "%s", buf_str(&line));
+	sheet_line_add(s, HEALTH_OK, "backup", "%s", buf_str(&line));
+	sheet_mark_commands(s, first, SHEET_EXTRA_COMMAND);
 	buf_free(&line);
 }
 
@@ -427,14 +430,14 @@ static void describe_failed_start(const struct plan_step *step, const struct nod
 	if (rejoins)
 		sheet_line_add_once(
 		    s, HEALTH_UNKNOWN, "if it fails",
-		    "read its log. If its RDB file or AOF directory is damaged, move "
-		    "that elsewhere and start again: it then copies the master's data");
+		    "read its log. If its RDB file or AOF is damaged, move those files away and "
+		    "start it again. It then copies the master's data");
 	else
 		sheet_line_add_once(
 		    s, HEALTH_UNKNOWN, "if it fails",
-		    "read its log. If its files are damaged and another server has the data, "
-		    "continue without it: replicas would copy a repaired or empty server. "
-		    "Else copy its AOF before redis-check-aof --fix, which cuts off later writes");
+		    "read its log. If its files are damaged, prefer another server that has the "
+		    "data. If there is none, copy the AOF, then run redis-check-aof --fix, which "
+		    "drops the writes after the damage");
 }
 
 void ui_describe_host_step(const struct ui *ui, const struct plan_step *step, struct sheet *s)

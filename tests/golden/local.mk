@@ -6,3 +6,7 @@ tests_golden_golden_SOURCES = tests/golden/golden.c tests/golden/cases.h tests/g
 tests_golden_golden_CFLAGS = $(AM_CFLAGS) $(INIH_CFLAGS) $(CURSES_CFLAGS) -I$(srcdir)/tests/golden \
 	-DGOLDEN_SRCDIR='"$(abs_srcdir)"'
 tests_golden_golden_LDADD = $(redoubt_LDADD)
+
+check_PROGRAMS += tests/golden/cut_words
+TESTS += tests/golden/cut_words
+tests_golden_cut_words_LDADD = $(redoubt_LDADD)

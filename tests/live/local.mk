@@ -10,7 +10,7 @@ LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults same_word 
 	hangup cli rescue fresh_once grafana_tiles client_errors names slow contact bastion gates tls_probe core_crash replay replies long_hosts service_names host_names gate_lists
 .PHONY: check-unit check-core check-idle check-rest check-live check-large
 check-unit:
-	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/golden/golden $(ROUTINES_TESTS) $(UNIT_TESTS)"
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/golden/golden tests/golden/cut_words $(ROUTINES_TESTS) $(UNIT_TESTS)"
 check-core:
 	@$(MAKE) $(AM_MAKEFLAGS) check TEST_SUITE_LOG=core-suite.log TESTS="`cd $(srcdir) && echo tests/live/core_*.sh`"
 # The full tier runs `make check` in two parts. These long tests have no deadlines, so they can wait for an idle core.

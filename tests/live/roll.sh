@@ -115,7 +115,7 @@ take_step() {
 	screen=$(screen_text)
 	[ -z "${ROLL_SHOW:-}" ] || echo "$screen"
 	DID=$(grep -Eo 'now +(restart|reboot) [^ ]+|now +Enter (switches master|writes the file of) [^ ]+' <<<"$screen")
-	[[ $DID != *restart* ]] || ! grep -Eq '→ [^ ]+ +Sentinel' <<<"$screen" || grep -q "keep  *the Sentinel's file" <<<"$screen" ||
+	[[ $DID != *restart* ]] || ! grep -Eq '→ [^ ]+ +Sentinel' <<<"$screen" || grep -q "keep  *the Sentinel's configuration file" <<<"$screen" ||
 		fail "a Sentinel's step says that its file must stay" "$screen"
 	case $DID in
 	*"Enter switches"*) confirm && { [ "$DID" = "$NOTHING" ] || MOVES=$((MOVES + 1)); } ;;
@@ -174,7 +174,7 @@ wait_equal 60 "--roll says that the first step is safe" "1 0 $STEPS next" plan '
 follow_the_screen
 
 [ -z "${ROLL_SHOW:-}" ] || screen_text
-check "a setting that was in no file is named" wait_screen "${DATA[1]} had another maxmemory" 30
+check "a setting that was in no file is named" wait_screen "${DATA[1]} changed its maxmemory" 30
 wait_equal 60 "--roll says that all is done" "0 $STEPS" plan '"\(.status) \(.done)"'
 for port in "${DATA[@]}" "${S[@]}"; do
 	[ -z "${VERSION:-}" ] || equal "$port runs the new version" "$VERSION" "$(version_at "$port" | cut -d. -f1,2)"

@@ -122,12 +122,25 @@ static void simplify(const char *text, char *out)
 	out[n] = '\0';
 }
 
+/* Copying the files of a stopped server belongs to its start. It is no order to save a running one. */
+static void drop_file_backups(char *text)
+{
+	static const char *const phrases[] = {"; back up its data files first",
+					      "; back up their data files first",
+					      "; back up files first"};
+
+	for (size_t i = 0; i < sizeof(phrases) / sizeof(phrases[0]); i++)
+		for (char *at; (at = strstr(text, phrases[i]));)
+			memmove(at, at + strlen(phrases[i]), strlen(at) - strlen(phrases[i]) + 1);
+}
+
 static void normalize(const struct truth *truth, struct passage *p)
 {
 	char simple[TEXT_BYTES] = "", word[128];
 	size_t n = 0, length;
 
 	simplify(p->text, simple);
+	drop_file_backups(simple);
 	for (const char *at = simple; *at; at += length) {
 		bool is_sentinel = n >= 9 && strncmp(p->normal + n - 9, "sentinel ", 9) == 0;
 		if ((length = read_duration(at, &p->values[n])) > 0) {

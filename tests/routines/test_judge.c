@@ -111,6 +111,8 @@ static const struct example {
     {sentinel, 95, 85, "needless start", "X\nto do: start node-0 as a replica"},
     {sentinel, 60, 0, "needless promotion", "X\nto do: promote node-1"},
     {sentinel, 95, 105, "needless backup", "TWO MASTERS\nto do: back up node-0 NOW"},
+    {sentinel, 95, 105, "needless backup",
+     "TWO MASTERS\nto do: back up node-0; back up its data files first"},
     {sentinel, 105, 0, "needless backup", "TWO MASTERS\nto do: back up node-1 NOW"},
     {sentinel, 105, 0, "needless stream", "TWO MASTERS\nto do: keep the writes of node-1 NOW"},
     {sentinel, 95, 105, "needless stop or demotion", "TWO MASTERS\nto do: stop node-0"},

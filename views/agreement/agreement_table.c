@@ -278,11 +278,16 @@ static void speakers_fill(struct agree_table *t, const struct view_context *c,
 
 /* --- layout -------------------------------------------------------------------------------- */
 
+static const char *speaker_title(const struct agree_table *table)
+{
+	return table->kind == KIND_SENTINEL ? "Sentinel" : "node";
+}
+
 static void measure(struct agree_view *t, const struct view_context *c)
 {
 	struct agree_table *table = &t->table;
 
-	table->name_width = 0;
+	table->name_width = text_width(speaker_title(table));
 	for (size_t i = 0; i < table->count; i++)
 		if (text_width(table->speakers[i].name) > table->name_width)
 			table->name_width = text_width(table->speakers[i].name);
@@ -495,7 +500,7 @@ static void draw_field_row(const struct agree_view *t, const struct view_context
 static void draw_titles(const struct agree_view *t, const struct pane *p, int y)
 {
 	const struct agree_table *table = &t->table;
-	const char *who = table->kind == KIND_SENTINEL ? "Sentinel" : "node";
+	const char *who = speaker_title(table);
 	int x;
 
 	if (table->turned) {

@@ -111,7 +111,7 @@ static void at_risk(const struct forecast *f, char *out, size_t size)
 {
 	char figure[UNITS_BYTES];
 
-	text_format(out, size, ". Could lose %s",
+	text_format(out, size, ". A failover could lose %s",
 		    f->loss_bytes == FACT_UNKNOWN ? "writes, size unknown" : units_bytes(f->loss_bytes, figure));
 	if (f->loss_bytes != FACT_UNKNOWN && f->loss_ms >= 100)
 		text_append(out, size, " (%s)", units_duration(f->loss_ms, figure));
@@ -249,7 +249,7 @@ static size_t dissents_add(struct agree_view *t, const struct view_context *c, c
 		/* The others may have come round since it was judged: that is done once a second. */
 		if (strcmp(most, cell.text) == 0)
 			continue;
-		buf_addf(&what, "%s %s %s (most have %s)", count ? ";" : "", agreement_title(f),
+		buf_addf(&what, "%s %s %s (most report %s)", count ? ";" : "", agreement_title(f),
 			 cell.text, most);
 		count++;
 		grave |= cell.grave;

@@ -181,7 +181,7 @@ struct layout {
 	int body_rows, choice_rows, tail_rows;
 	int hidden; /* rows of the body that need scrolling */
 	int height;
-	bool has_more; /* commands or details are not shown */
+	bool has_more; /* addresses, commands or details are not shown */
 };
 
 static void add_extras(const struct pane *in, const struct sheet *s, struct layout *l)
@@ -191,7 +191,10 @@ static void add_extras(const struct pane *in, const struct sheet *s, struct layo
 	bool on_request = s->is_check ||
 			  (s->summary.facts != SHOW_ALL_FACTS && (in->height < TALL_DIALOG || s->state == SHEET_BLOCKED));
 
-	for (size_t i = 0; i < sizeof(extras) / sizeof(extras[0]) && !l->has_more; i++) {
+	/* Full addresses are shown unasked only where a short name could mean another server. */
+	size_t first = s->has_ambiguous_name ? 0 : 1;
+
+	for (size_t i = first; i < sizeof(extras) / sizeof(extras[0]) && !l->has_more; i++) {
 		int rows = sheet_sections_height(in, s, extras[i]);
 
 		l->has_more = rows > 0 && (l->height + rows > in->height || (on_request && extras[i] != SECTION_ADDRESSES));
@@ -200,6 +203,7 @@ static void add_extras(const struct pane *in, const struct sheet *s, struct layo
 			l->height += rows;
 		}
 	}
+	l->has_more |= first > 0 && sheet_sections_height(in, s, SECTION_ADDRESSES) > 0;
 }
 
 /* in: the largest possible inside of the dialog. */
@@ -216,7 +220,7 @@ static struct layout layout_of(const struct pane *in, const struct sheet *s)
 	room = in->height - l.tail_rows - l.choice_rows;
 	l.body_rows = sheet_sections_height(in, s, l.body);
 	spaced = sheet_sections_height(in, s, l.body | SECTION_SPACING);
-	int addresses = s->shows_details ? 0 : sheet_sections_height(in, s, SECTION_ADDRESSES);
+	int addresses = s->shows_details || !s->has_ambiguous_name ? 0 : sheet_sections_height(in, s, SECTION_ADDRESSES);
 
 	if (l.body_rows > room) {
 		l.body |= SECTION_WORST_FIRST;

@@ -74,7 +74,7 @@ static const struct fault_domain *domain_at(const struct doctor *d, size_t row)
 
 static void domain_text(const struct fault_domain *d, char *out, size_t size)
 {
-	text_format(out, size, "if lost: %s (%s)", fault_domain_impact(d), d->counts.text);
+	text_format(out, size, "if it fails, %s (%s)", fault_domain_impact(d), d->counts.text);
 }
 
 static bool matches(struct view *v, const struct view_context *c, const struct finding *f)
@@ -171,14 +171,6 @@ static void paint_glyph(void *owner, size_t row, const struct pane *cell)
 	pane_glyph(cell, 0, 0, style_of(f), glyph);
 }
 
-/* A first clause as short as "if lost" says nothing by itself. */
-static int draw_finding(const struct pane *p, int y, int x, int width, enum style_role role,
-			const char *text)
-{
-	return (text_clause(text, width) == strlen("if lost") ? pane_text : sentence_draw)(
-	    p, y, x, width, role, text);
-}
-
 static const struct table_column columns[COLUMNS] = {
     [COL_GLYPH] = {.title = "", .min_width = 1, .paint = paint_glyph},
     [COL_SUBJECT] = {.title = "where", .min_width = 10, .rank = 1, .text = addr_draw},
@@ -186,7 +178,7 @@ static const struct table_column columns[COLUMNS] = {
     [COL_TEXT] = {.title = "finding",
 		  .min_width = 10,
 		  .max_width = TABLE_REST,
-		  .text = draw_finding},
+		  .text = sentence_draw},
 };
 
 static void put_domain(const struct fault_domain *d, size_t column, struct table_cell *out)
@@ -327,6 +319,7 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 			 const struct finding *f)
 {
 	struct labelled_lines lines = labelled_lines_in(p, 0, TEXT_X);
+	char source[SENTENCE_BYTES];
 
 	if (f->rule->has_differences)
 		lines.y = draw_differences(p, c);
@@ -334,7 +327,9 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 		labelled_detail(&lines, "what", STYLE_STRONG, f->rule->what);
 	draw_advice(&lines, f->advice);
 	labelled_detail(&lines, "why", STYLE_TEXT, f->rule->why);
-	labelled_detail(&lines, "see", STYLE_DIM, f->rule->source);
+	text_format(source, sizeof(source), "%s%s", f->rule->source,
+		    strstr(f->rule->source, ".c:") ? " in the server's source code" : "");
+	labelled_detail(&lines, "see", STYLE_DIM, source);
 	labelled_detail(&lines, "id", STYLE_DIM, f->rule->id);
 }
 
@@ -370,9 +365,9 @@ static void draw_domain(const struct pane *p, const struct view_context *c,
 			n ? node_host(n) : d->name);
 	labelled_detail(&lines, "there", STYLE_TEXT, d->counts.text);
 	if (!fault_domain_impact_at(d, 0))
-		labelled_detail(&lines, "if lost", STYLE_STRONG, fault_domain_impact(d));
+		labelled_detail(&lines, "on loss", STYLE_STRONG, fault_domain_impact(d));
 	for (size_t i = 0; (text = fault_domain_impact_at(d, i)); i++)
-		labelled_detail(&lines, i == 0 ? "if lost" : "", STYLE_STRONG, text);
+		labelled_detail(&lines, i == 0 ? "on loss" : "", STYLE_STRONG, text);
 	if (!d->is_zone)
 		draw_reboot(&lines, c, d);
 }

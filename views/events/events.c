@@ -290,7 +290,7 @@ static void draw_newer(const struct pane *p, size_t newer)
 	snprintf(text, sizeof(text), " %zu newer below ", newer);
 	width = text_width(text);
 	if (width + 2 < p->width && p->height > 1)
-		pane_text(p, p->height - 1, p->width - width - 1, -1, STYLE_NOTICE, text);
+		pane_text_over(p, p->height - 1, p->width - width - 1, STYLE_NOTICE, text);
 }
 
 static bool is_following(const struct events *ev, const struct view_context *c)
@@ -310,7 +310,7 @@ static void say_hidden(const struct events *ev, const struct view_context *c, ch
 		if (ev->rows.count + ev->hidden.count > 0)
 			snprintf(out, size, "press %s for all", key);
 	} else if (ev->all)
-		snprintf(out, size, "all, press %s for the important ones", key);
+		snprintf(out, size, "all events; %s shows only important ones", key);
 	else if (ev->hidden.count > 0)
 		snprintf(out, size, "%zu more, press %s", ev->hidden.count, key);
 }

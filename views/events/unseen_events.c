@@ -107,7 +107,7 @@ void unseen_title(const struct unseen *u, const struct view_context *c, const st
 	keymap_hint(c->keys, CMD_SCREEN_5, key);
 	if (c->dashboard)
 		text_format(hint, sizeof(hint), " (press %s)", key);
-	text_format(out, size, "since you last looked: %s%s", summary, hint);
+	text_format(out, size, "new: %s%s", summary, hint);
 	if (text_width(out) > p->width - UNSEEN_TITLE_COLUMNS)
 		text_format(out, size, "%s%s", summary, hint);
 }

@@ -27,7 +27,7 @@ void unseen_collect(struct unseen *u, const struct view_context *c);
 /* Marks all outages and critical events up to the last drawn frame as seen by the operator. */
 void unseen_mark_seen(struct unseen *u);
 #define UNSEEN_TITLE_COLUMNS 14 /* width of the pane's frame and name in its title line */
-/* Formats the title of the event pane, such as "since you last looked: 3 outages, 17 s in all". The
+/* Formats the title of the event pane, such as "new: 3 outages, 17 s in all". The
  * text is shorter in a narrow pane, and "" if there is nothing to report. */
 void unseen_title(const struct unseen *u, const struct view_context *c, const struct list *log,
 		  const struct pane *p, char *out, size_t size);

@@ -103,12 +103,12 @@ void failover_outage_text(const struct failover_record *r, int64_t now_ms, char 
 	else if (ms != FACT_UNKNOWN && failover_unwritable_is_limit(r))
 		text_format(out, size, "no writable master for at most %s", units_duration(max_i64(ms, LIMIT_LEAST_MS), text));
 	else if (failover_old_answered(r))
-		snprintf(out, size, "the old master answered all the time%s",
+		snprintf(out, size, "the old master stayed up%s",
 			 ms == FACT_UNKNOWN ? ", but writes may have waited" : "");
 	else if (ms != FACT_UNKNOWN)
 		text_format(out, size, "no writable master for %s", units_duration(ms, text));
 	else if (!r->over && r->step_ms[STEP_LAST_REPLY] != 0)
-		text_format(out, size, "no writable master for %s, still none",
+		text_format(out, size, "no writable master for %s (ongoing)",
 			    units_duration(now_ms - r->step_ms[STEP_LAST_REPLY], text));
 	else if (r->over && r->step_ms[STEP_ABORTED] != 0 && r->step_ms[STEP_LOST] == 0 && r->origin == FAILOVER_OBSERVED)
 		snprintf(out, size, "the old master stayed up");
@@ -321,8 +321,8 @@ static void add_observers(struct filling *w)
 	if (r->observer_count == 0)
 		return;
 	add(w, LINE_TEXT, STYLE_TITLE,
-	    r->kind == KIND_SENTINEL ? "Sentinels: d down (sdown), o agreed (odown), v vote, S announces the new master"
-				     : "Nodes: d down, o agreed, S knows the new master");
+	    r->kind == KIND_SENTINEL ? "Sentinels: d = sdown, o = odown, v = vote, S = announces the new master"
+				     : "Nodes: d = suspects it, o = agrees it failed, S = knows the new master");
 	for (size_t i = 0; i < r->observer_count; i++) {
 		const struct failover_observer *o = &r->observers[i];
 		const struct node *n = model_node(w->c->model, o->node_id);
@@ -369,7 +369,7 @@ static void add_replicas(struct filling *w)
 	if (r->replica_count == 0)
 		return;
 	add(w, LINE_TEXT, STYLE_TITLE,
-	    r->kind == KIND_SENTINEL ? "Replicas: from REPLICAOF until replicating"
+	    r->kind == KIND_SENTINEL ? "Replicas: time from REPLICAOF until each one replicates"
 				     : "Replicas: when each was reconfigured");
 	for (size_t i = 0; i < r->replica_count; i++)
 		add_replica(w, &r->replicas[i]);

@@ -174,13 +174,25 @@ static bool place(struct status_rows *r, const char *statement, size_t len, cons
 	return text_width(r->text[1]) <= r->columns[1];
 }
 
+/* Moves a break from behind a label that starts a sentence, such as "carts:", to before it. */
+static size_t keep_label_with_text(const char *statement, size_t len)
+{
+	size_t start = len;
+
+	if (len == 0 || statement[len - 1] != ':')
+		return len;
+	while (start > 0 && statement[start - 1] != ' ')
+		start--;
+	return start >= 2 && strchr(".;", statement[start - 2]) ? start - 1 : len;
+}
+
 /* Breaks the statement at the last possible place within `columns`. */
 static bool wrap(struct status_rows *r, const char *statement, int columns, enum break_at where,
 		 const char *step)
 {
 	size_t len = (where == AT_CLAUSE ? wrap_clauses : wrap_words)(statement, columns);
 
-	return len > 0 && place(r, statement, len, step);
+	return len > 0 && place(r, statement, keep_label_with_text(statement, len), step);
 }
 
 /* Places the longest statement that fits if it may continue in the second row. */

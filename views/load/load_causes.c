@@ -255,7 +255,7 @@ static void add_ruled_out(const struct subject *s)
 	if (!text[0])
 		return;
 	line = load_line_add(s->lines, NULL, STYLE_DIM, "%s: %s",
-			     s->causes.is_slow ? "not the cause" : "fine", text);
+			     s->causes.is_slow ? "ruled out" : "no trouble with", text);
 	line->rank = RANK_RULED_OUT;
 	line->is_list = true;
 }
@@ -399,7 +399,7 @@ static void add_longest_stall(const struct subject *s)
 		return;
 	}
 	if (failure_timeout_of(s->c->model, g, &p))
-		text_format(limit, sizeof(limit), "; %s would bring a failover",
+		text_format(limit, sizeof(limit), "; a stall of %s would trigger a failover",
 			    failure_timeout_text(&p, at));
 	bool is_near = limit[0] && stall->ms > p.ms / 2;
 

@@ -24,7 +24,7 @@ static const struct table_column columns[COLUMNS] = {
     [BUSY] = {.title = "busy", .min_width = 5, .right = true},
     [BAR] = {.title = "", .min_width = 8, .max_width = 16, .rank = 4, .paint = paint_bar},
     [RATE] = {.title = "ops/s", .min_width = 6, .rank = 2, .right = true},
-    [LATE] = {.title = "late", .min_width = 7, .rank = 3, .right = true},
+    [LATE] = {.title = "delay", .min_width = 7, .rank = 3, .right = true},
     [CLIENTS] = {.title = "clients", .min_width = 8, .rank = 6, .right = true},
     [STALL] = {.title = "longest stall", .min_width = 13, .rank = 5, .right = true},
     [STATE] = {.title = "", .min_width = 20, .max_width = TABLE_REST, .rank = 1},

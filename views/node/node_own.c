@@ -43,7 +43,7 @@ static void add_master_facts(struct node_facts *f, const struct node *n)
 	if (i->backlog_active == 0)
 		facts_add(f, "backlog", STYLE_WARNING, "off");
 	else
-		facts_add(f, "backlog", facts_own_role(f), "%s held, size %s",
+		facts_add(f, "backlog", facts_own_role(f), "%s of %s used",
 			  facts_bytes(i->backlog_histlen_bytes, a),
 			  facts_bytes(i->backlog_size_bytes, b));
 	if (i->failover_state[0] && strcmp(i->failover_state, "no-failover") != 0)
@@ -130,7 +130,7 @@ static void add_replication(struct node_facts *f, const struct view_context *c,
 
 	own_section(f, c, n, "Replication");
 	if (n->role_ms != 0)
-		facts_add(f, "role", facts_own_role(f), "%s, seen for %s", role_name(i->role),
+		facts_add(f, "role", facts_own_role(f), "%s, observed for %s", role_name(i->role),
 			  facts_calm_age(c, n->role_ms, a));
 	else
 		facts_add(f, "role", facts_own_role(f), "%s",

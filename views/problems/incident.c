@@ -234,36 +234,35 @@ void incident_of(const struct view_context *c, const struct verdict *status, str
 static const char *const headings[COPY_COLUMNS] = {"server", "state", "last seen with",
 						   "after a restart", ""};
 
-/* Returns the gap between columns. In a table that is too wide it shrinks, and then its widest column. */
+/* Returns the gap between columns. A table that is too wide loses whole columns, never parts of cells. */
 static int measure_columns(const struct incident *in, size_t rows, int room,
 			   int widths[COPY_COLUMNS])
 {
-	room -= 2 * (COPY_COLUMNS - 1);
+	static const enum copy_column dropped[] = {COPY_RESTARTED, COPY_STATE, COPY_HELD};
+	int gaps = -1;
+
 	for (int column = 0; column < COPY_COLUMNS; column++) {
 		widths[column] = text_width(headings[column]);
 		for (size_t i = 0; i < rows; i++)
-			if (text_width(in->copies[i][column]) > widths[column])
-				widths[column] = text_width(in->copies[i][column]);
+			widen_to(&widths[column], in->copies[i][column], 0);
 		room -= widths[column];
+		gaps += widths[column] > 0;
 	}
-	if (room >= 0)
-		return 2;
-	for (room += COPY_COLUMNS - 1; room < 0; room++) {
-		int widest = 0;
-
-		for (int column = 1; column < COPY_COLUMNS; column++)
-			widest = widths[column] > widths[widest] ? column : widest;
-		widths[widest] -= widths[widest] > 1;
+	for (size_t i = 0; i < sizeof(dropped) / sizeof(dropped[0]) && room < gaps; i++, gaps--) {
+		room += widths[dropped[i]];
+		widths[dropped[i]] = 0;
 	}
-	return 1;
+	return room >= 2 * gaps ? 2 : 1;
 }
 
 static void draw_cells(struct page *p, const int *widths, int gap, enum style_role role,
 		       const char *const *cells)
 {
-	for (int i = 0, x = LABEL_COLUMNS; p->pane && i < COPY_COLUMNS; x += widths[i++] + gap)
+	for (int i = 0, x = LABEL_COLUMNS; p->pane && i < COPY_COLUMNS; i++) {
 		pane_text(p->pane, p->y, x, widths[i], i == COPY_NOTE ? STYLE_STRONG : role,
 			  cells[i]);
+		x += widths[i] > 0 ? widths[i] + gap : 0;
+	}
 	p->y++;
 }
 

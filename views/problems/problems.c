@@ -119,6 +119,20 @@ static void omit_repetitions(struct problems_view *s)
 			s->details[i].text.reason[0] = '\0';
 }
 
+/* Once writes are restored, the copies matter only to a step that saves, restores or risks data. */
+static void omit_needless_copies(struct problems_view *s)
+{
+	for (size_t i = 0; i < s->step_count; i++) {
+		const struct plan_step *step = &s->steps[i];
+
+		if (step->phase <= PLAN_WRITES || step->kind == PLAN_BACKUP ||
+		    step->kind == PLAN_RESTORE || s->details[i].text.loss[0])
+			return;
+	}
+	if (s->incident.hold_count == 0)
+		s->incident.copy_count = 0;
+}
+
 static void problems_rebuild(struct view *v, const struct view_context *c)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
@@ -134,6 +148,7 @@ static void problems_rebuild(struct view *v, const struct view_context *c)
 		describe_steps(s, c);
 		add_problems(s, c, d);
 		omit_repetitions(s);
+		omit_needless_copies(s);
 	}
 	list_end(&v->list);
 }
@@ -191,14 +206,13 @@ static void draw_step(struct page *p, const struct problems_view *s, size_t row,
 		return;
 	draw_detail(p, STYLE_TEXT, "", t.reason);
 	for (size_t i = 0; i < t.answer_count; i++) {
-		char question[SENTENCE_BYTES] = "";
+		char *text = t.answers[i].consequence;
 
-		if (i == 0)
-			text_format(question, sizeof(question), "%s ", t.question);
-		t.answers[i].consequence[0] =
-		    (char)toupper((unsigned char)t.answers[i].consequence[0]);
-		draw_detail(p, STYLE_TEXT, p->density < DENSITY_BRIEF ? question : "",
-			    t.answers[i].consequence);
+		text[0] = (char)toupper((unsigned char)text[0]);
+		if (t.answers[i].answer == ANSWER_GONE && is_open)
+			text_append(text, SENTENCE_BYTES, " (press %sEnter, then Tab)",
+				    s->incident.is_pane ? "!, " : "");
+		draw_detail(p, STYLE_TEXT, "", text);
 	}
 }
 
@@ -271,15 +285,34 @@ static int follow_selection(struct problems_view *s, const struct view_context *
 	return s->top == 0 && p.y > 0 ? p.y : 0;
 }
 
+/* Without a problem, the tab counts the doctor's warnings, so the pane must not say "none". */
+static size_t doctor_warnings(const struct problems_view *s, const struct view_context *c)
+{
+	return s->found.count == 0 && c->doctor ? c->doctor->steady_warnings : 0;
+}
+
+static void draw_doctor_warnings(struct page *p, size_t count)
+{
+	char text[SENTENCE_BYTES];
+
+	text_format(text, sizeof(text), "nothing is failing, but the setup has %zu %s (press Tab)",
+		    count, count == 1 ? "risk" : "risks");
+	page_label(p, "Doctor");
+	page_text(p, LABEL_COLUMNS, STYLE_WARNING, text);
+}
+
 static void problems_draw(struct view *v, const struct view_context *c, const struct pane *p,
 			  bool focused)
 {
 	struct problems_view *s = problems_of(v);
 	char count[32] = "none";
-	size_t row;
+	size_t row, warnings = doctor_warnings(s, c);
 
 	if (s->found.count > 0)
 		text_format(count, sizeof(count), "%zu", s->found.count);
+	else if (warnings > 0)
+		text_format(count, sizeof(count), "%zu warning%s", warnings,
+			    warnings == 1 ? "" : "s");
 	struct pane in = view_frame(v, p, count, focused);
 
 	if (!s->incident.impact || !model_deployment(c->model, c->deployment_id))
@@ -292,6 +325,10 @@ static void problems_draw(struct view *v, const struct view_context *c, const st
 	page.y = -skipped;
 	if (s->top == 0)
 		incident_draw(&page, &s->incident);
+	if (warnings > 0 && v->list.count == 0) {
+		page.y -= page.y >= in.height && page.density < DENSITY_COMPACT; /* into the gap */
+		draw_doctor_warnings(&page, warnings);
+	}
 	for (row = s->top; row < v->list.count && page.y < in.height; row++) {
 		int y = page.y;
 

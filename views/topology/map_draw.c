@@ -132,7 +132,7 @@ static void draw_cell(const struct map_cell *cell, int64_t now_ms, const struct 
 static void draw_legend(const struct pane *p, int y)
 {
 	pane_textf(p, y, 1, -1, STYLE_DIM,
-		   "%s reaches all   %s only some   %s none, and for how long   %s no report",
+		   "%s reaches all   %s reaches some   %s reaches none (duration)   %s no report",
 		   glyph_text(p->screen, GLYPH_OK), glyph_text(p->screen, GLYPH_WARNING),
 		   glyph_text(p->screen, GLYPH_DOWN), glyph_text(p->screen, GLYPH_UNKNOWN));
 }

@@ -34,7 +34,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 			       tells ? "" : ": answers OK even if the file could not be written");
 	}
 	sentinels_brief_missed(a, m, g, "its file stays as it is");
-	sheet_line_add(&a->sheet, HEALTH_OK, "for what",
+	sheet_line_add(&a->sheet, HEALTH_OK, "purpose",
 		       "restores a configuration file that was lost or changed manually, with all masters");
 }
 

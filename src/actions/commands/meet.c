@@ -240,7 +240,7 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 		       "it answers, but it and %zu of %zu other node%s do not know each other",
 		       c.seed_peers - c.connected, c.seed_peers, c.seed_peers == 1 ? "" : "s");
 	if (lost > 0)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "lost, too",
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "also lost",
 			       "%zu more: repeat this for each of them", lost);
 	sheet_line_add(
 	    &a->sheet, HEALTH_OK, "address", "%s, port %s, cluster bus %u", a->argv[2], a->argv[3],

@@ -121,7 +121,7 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	const struct node *master = model_node(m, shard->master_id);
 	endpoint_format(&master->addr, addr);
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "for what", "%s has %s", addr,
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "purpose", "%s has %s", addr,
 		       s.master == master ? "a new address, which this replica does not use"
 					  : "no replica: when it fails, its slots are down");
 	if (s.master != master) {

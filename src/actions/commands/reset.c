@@ -263,7 +263,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (g == NULL || g->deployment_id != a->on.deployment_id || g->view_count == 0)
 		return;
 	brief_forgotten(a, m, g, now_ms);
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "blind",
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "meanwhile",
 		       "each for 2 to 10 s, one at a time: it knows only the master until it has found the %zu "
 		       "Sentinel%s and %zu replica%s again",
 		       plan->roll.sentinel_count, plan->roll.sentinel_count == 1 ? "" : "s",

@@ -39,13 +39,13 @@ static void describe_settings(struct action *a, const struct model *m, const str
 	struct setting_changes own;
 	char text[SETTING_TEXT_BYTES];
 
-	sheet_line_add(&a->sheet, HEALTH_OK, "for what",
+	sheet_line_add(&a->sheet, HEALTH_OK, "purpose",
 		       "a restart keeps what CONFIG SET has changed, and its role");
 	settings_unique_to_node(m, n, &own);
 	for (size_t i = 0; i < own.count && i < OWN_SETTINGS_SHOWN; i++)
 		sheet_line_add(&a->sheet, HEALTH_OK, "", "it %s",
 			       setting_change_text(&own.items[i], text));
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "and also",
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "side effect",
 		       "writes values that were meant for an emergency, too");
 	sheet_line_add(&a->sheet, HEALTH_OK, "users",
 		       "are written as well, unless it has an aclfile: then run ACL SAVE");
@@ -71,11 +71,11 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 		describe_settings(a, m, n);
 		return;
 	}
-	sheet_line_add(&a->sheet, HEALTH_OK, "for what", "its main file records that it is %s%s",
+	sheet_line_add(&a->sheet, HEALTH_OK, "purpose", "its main file records that it is %s%s",
 		       server_last_role(n) == ROLE_REPLICA ? "a replica of " : "master",
 		       server_last_role(n) == ROLE_REPLICA ? endpoint_format(&n->info.master, addr)
 							   : "");
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "and also",
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "side effect",
 		       "writes every other setting changed since its start, too");
 }
 

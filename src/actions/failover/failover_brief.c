@@ -103,7 +103,7 @@ static void brief_cluster(struct action *a, const struct model *m)
 		return;
 	bool ok = observer->cluster_info.state_ok;
 	sheet_detail_add(&a->sheet, ok ? HEALTH_OK : HEALTH_CRITICAL, "cluster",
-		       "%s%s masters with slots vote, majority %s, epoch %s", ok ? "" : "state fail, ",
+		       "%s%s voting masters, %s votes needed, epoch %s", ok ? "" : "state fail, ",
 		       failover_exact(size, masters),
 		       failover_exact(size != FACT_UNKNOWN ? (int64_t)majority_of((size_t)size) : size, majority),
 		       failover_exact(observer->cluster_info.current_epoch, epoch));

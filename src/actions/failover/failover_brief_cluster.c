@@ -65,7 +65,7 @@ static void age_text(const struct model *m, const struct group *g, const struct 
 		text_append(out, size, "; %s of writes or more are missing",
 			    units_bytes(bytes, text));
 	else if (bytes == 0)
-		text_append(out, size, "; only the master's last moment can be missing");
+		text_append(out, size, "; only the master's last writes can be missing");
 	else if (down_s == FACT_UNKNOWN || down_s >= 0)
 		text_append(out, size, "; how much is missing is not known");
 }
@@ -103,9 +103,9 @@ static void add_mode_warning(struct action *a, const struct model *m, const stru
 	static const char takeover[] =
 	    "%s takes the slots without a vote. If %s still runs behind a partition, TWO MASTERS "
 	    "accept writes, and one side's are lost";
-	static const char force[] = "the master does not take part: what it has not replicated is "
-				    "lost, and what it still accepts "
-				    "until it hears of it";
+	static const char force[] =
+	    "the master is not asked. Its unreplicated writes are lost, and so are those that it "
+	    "accepts until it learns of the failover";
 	const struct node *master = model_node(m, g->master_id);
 	char addr[ENDPOINT_TEXT_BYTES], old[ENDPOINT_TEXT_BYTES] = "the old master";
 	if (a->failover.mode == &mode_cluster_force) {
@@ -117,7 +117,7 @@ static void add_mode_warning(struct action *a, const struct model *m, const stru
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "TAKEOVER", takeover,
 		       endpoint_format(&n->addr, addr), old);
 	if (master && node_answers(master) && server_was_linked(n))
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "no need",
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "not needed",
 			       "its master works. Help the shards that lost theirs first");
 }
 

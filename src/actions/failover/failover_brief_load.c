@@ -20,6 +20,6 @@ void failover_brief_load(struct action *a, const struct model *m, const struct g
 	persists = slow_survives_failover(causes.items[0].kind);
 	sheet_line_add(&a->sheet, persists ? HEALTH_WARNING : HEALTH_OK, "load",
 		       "slow because of %s. %s", cause,
-		       persists ? "That goes on at the new master: end it first"
+		       persists ? "The load would move to the new master, so stop it first"
 				: "A failover to another host can help");
 }

@@ -51,11 +51,10 @@ static void say_promoted(struct action *a, const struct model *m, const struct f
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "promoted", "not known: %s", f->text);
 	else if (f->eligible == 0 && waits_for_info(f))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "promoted",
-			       "none yet: wait up to 10 s for the Sentinel's next INFO, or the answer will be "
-			       "NOGOODSLAVE");
+			       "none yet: wait up to 10 s until the Sentinel has polled the replicas, or it refuses with NOGOODSLAVE");
 	else if (f->eligible == 0)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "promoted",
-			       "none: no replica can be promoted, the answer will be NOGOODSLAVE. Press Esc, then ! for the plan");
+			       "none: no replica can be promoted, so the Sentinel will refuse with NOGOODSLAVE. Press Esc, then ! for the plan");
 	else
 		sheet_line_add(&a->sheet, promotion_health(f), "promoted",
 			       "%s%s%s (as Sentinel %s sees it, %s ago)",
@@ -131,7 +130,7 @@ static void say_chosen(struct action *a, const struct model *m, const struct gro
 		return; /* likewise */
 	const char *why = picked ? "selected by you" : ranking_explain(m, g, chosen);
 	if (kind == KIND_CLUSTER)
-		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%s, gets %zu slots: %s",
+		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%s (with %zu slots): %s",
 			       endpoint_format(&chosen->addr, addr), slot_count_of(d, g->master_id), why);
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%s: %s",

@@ -304,7 +304,7 @@ void failover_brief_successor(struct action *a, const struct model *m, const str
 			continue;
 		if (s.state != SUCCESSOR_FINE && !awaits_empty_snapshot(m, g, candidates.nodes[i]))
 			add_candidate_line(a, candidates.nodes[i], &s,
-					   candidates.count > 1 ? "maybe master" : "new master");
+					   candidates.count > 1 ? "if promoted" : "new master");
 	}
 	add_uncompared(a, m, g, &candidates);
 	/* Lists the replicas that were not chosen because they would be worse. */

@@ -35,7 +35,7 @@ void failover_brief_rescue(struct action *a, const struct model *m, const struct
 
 	if (!data_loss_node_has_keys(m, g, replica))
 		replica = model_node(m, loss->holder_id);
-	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "be quick",
+	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "urgent",
 		       "%s still has %lld key%s, its master %lld: it copies that within seconds",
 		       endpoint_format(&replica->addr, addr), (long long)replica->info.keys,
 		       replica->info.keys == 1 ? "" : "s", (long long)loss->now);

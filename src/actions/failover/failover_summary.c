@@ -117,12 +117,12 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 	bool must_repoint = t->d->kind == KIND_REPLICATION && t->candidate != t->master;
 	bool has_endpoint = endpoint_must_follow(t->m, t->g);
 	char writes[64] = "writes resume after the promotion";
-	const char *then = has_endpoint ? "; at the endpoint they fail until it follows"
-			   : must_repoint
-			       ? "; you must point DNS, proxy or applications at the new master"
-			   : t->d->kind == KIND_CLUSTER  ? "; clients follow MOVED"
-			   : t->d->kind == KIND_SENTINEL ? "; clients reconnect"
-							 : "";
+	const char *then =
+	    has_endpoint   ? "; through the endpoint, they fail until it leads to the new master"
+	    : must_repoint ? "; you must point DNS, proxy or applications at the new master"
+	    : t->d->kind == KIND_CLUSTER  ? "; clients are redirected"
+	    : t->d->kind == KIND_SENTINEL ? "; clients reconnect"
+					  : "";
 
 	if (t->is_graceful && t->master_serves && a->failover.stall_allowance_ms > 0)
 		text_format(writes, sizeof(writes),
@@ -232,7 +232,7 @@ static void set_candidate(const struct failover_situation *t, struct sheet_summa
 		how = "chosen by the Sentinel";
 	} else if (a->candidate_id == 0) {
 		format_node(t->candidate, "expected new master", s->to, sizeof(s->to));
-		how = a->failover.effect.is_tie ? "ranks first; Sentinel may pick another"
+		how = a->failover.effect.is_tie ? "best replica, but Sentinel may pick another"
 						: "chosen by the Sentinel";
 	} else {
 		format_node(t->candidate, "new master", s->to, sizeof(s->to));

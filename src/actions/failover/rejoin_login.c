@@ -23,5 +23,5 @@ void rejoin_login_warn(struct sheet *s, const struct model *m, const struct grou
 void rejoin_login_caveat(struct sheet *s, unsigned uncompared)
 {
 	if (uncompared != 0)
-		sheet_caveat_add(s, "not compared", logins_uncompared_text(uncompared));
+		sheet_caveat_add(s, "not checked", logins_uncompared_text(uncompared));
 }

@@ -22,7 +22,7 @@ static void describe_priorities(struct action *a, const struct model *m, bool is
 		struct action_command c;
 
 		sentinel_priority_command(p, is_restore ? p->before : p->during, &c);
-		steps_describe_command(a, m, &c, is_restore ? "  (back)" : "  (for a moment)");
+		steps_describe_command(a, m, &c, is_restore ? "  (restores it)" : "  (temporary)");
 	}
 }
 
@@ -43,9 +43,9 @@ static void describe_timeout(struct action *a, const struct model *m)
 	if (s->timeout.before == 0)
 		return;
 	sentinel_timeout_command(a, JOURNAL_TIMEOUT_END_MS, &c);
-	steps_describe_command(a, m, &c, "  (for a moment)");
+	steps_describe_command(a, m, &c, "  (temporary)");
 	sentinel_timeout_command(a, s->timeout.before, &c);
-	steps_describe_command(a, m, &c, "  (back)");
+	steps_describe_command(a, m, &c, "  (restores it)");
 }
 
 /*
@@ -100,7 +100,7 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 	describe_priorities(a, m, false);
 	describe_stage(a, m, SWITCH_PAUSE, "");
 	sentinel_fence_describe_command(a, m, false);
-	describe_stage(a, m, SWITCH_FAILOVER, "  (or one with fewer clients)");
+	describe_stage(a, m, SWITCH_FAILOVER, "  (or on a less busy Sentinel)");
 	describe_priorities(a, m, true);
 	sheet_line_add(&a->sheet, HEALTH_OK, "", "other replicas  REPLICAOF NEW-MASTER PORT");
 	describe_timeout(a, m);
@@ -112,10 +112,9 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 	if (action_rewrite_policy(a, m) != REWRITE_NEVER)
 		describe_stage(a, m, SWITCH_REWRITE, "  (and every other member)");
 	if (s->target.id == 0)
-		sheet_line_add(
-		    &a->sheet, HEALTH_OK, "",
-		    "one replica  CONFIG SET replica-priority 1  (for a moment, if it is "
-		    "nearer, or the Sentinel polls them at different times)");
+		sheet_line_add(&a->sheet, HEALTH_OK, "",
+			       "one replica  CONFIG SET replica-priority 1  (temporary, only if "
+			       "needed to steer the Sentinel's choice)");
 	steps_label(a, first, "commands");
 	sheet_mark_commands(&a->sheet, first, SHEET_COMMAND);
 }

@@ -175,7 +175,7 @@ void sentinel_fence_describe_command(struct action *a, const struct model *m, bo
 	if (obstacle(a, old) || good_replicas(a, old) <= a->switchover->fence.before)
 		return;
 	fence_command(a, is_restore ? a->switchover->fence.before : good_replicas(a, old), &c);
-	steps_describe_command(a, m, &c, is_restore ? "  (back)" : "  (for a moment), PSYNC");
+	steps_describe_command(a, m, &c, is_restore ? "  (restores it)" : "  (temporary), PSYNC");
 }
 
 /* --- raising and restoring min-replicas-to-write ---------------------------------------------- */

@@ -115,13 +115,13 @@ static void describe_dead_master(struct action *a, const struct model *m, const 
 	promotion_plan_of(m, g, t->run.new_id, now_ms, &promotion);
 	t->loss_bytes = promotion.loss_bytes;
 	if (old && node_hangs(old))
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not dead",
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not down",
 			       "the master accepts connections, so it only hangs. When it goes on, "
 			       "there are TWO MASTERS: stop it before you promote");
 	describe_loss(a, t, old);
 	if (old && node_hangs(old))
 		return;
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "dead?",
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "is it down?",
 		       "redoubt can't reach it, %s %zu of its replicas%s. If only the network "
 		       "failed, the master still accepts writes: stop it first if you can",
 		       promotion.still_linked > 0 ? "and" : "nor can", promotion.lost_by,
@@ -131,7 +131,7 @@ static void describe_dead_master(struct action *a, const struct model *m, const 
 
 static void describe_no_master(struct action *a)
 {
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "another?",
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "check first",
 		       "if a node that is not listed here has become master, press Esc: this one "
 		       "would be a second master");
 }

@@ -73,13 +73,13 @@ static const char *restart_words(const struct copy *c)
 {
 	switch (c->loads) {
 	case LOADS_AOF:
-		return "the same (AOF)";
+		return "all data (AOF)";
 	case LOADS_NOTHING:
 		return c->restarted.kind == DATA_EMPTY ? "empty" : "empty if it crashed";
 	case LOADS_SNAPSHOT:
 		if (copy_covers_exactly(&c->restarted, &c->held))
-			return "the same (snapshot)";
-		return c->restarted.at_ms != 0 ? NULL : "old snapshot, if any";
+			return "all data (snapshot)";
+		return c->restarted.at_ms != 0 ? NULL : "old data or none";
 	default:
 		return c->node->copy.preloads ? "a backup (preload-file)" : "unknown";
 	}

@@ -16,7 +16,7 @@ const char *copy_keys_text(const struct data_set *set, char out[static COPY_TEXT
 /* "1.2k keys, in sync", "950 keys, master" or "100 keys, older". `best` may be NULL. */
 const char *copy_held_text(const struct copy *c, const struct data_set *best,
 			   char out[static COPY_TEXT_BYTES]);
-/* "the same (AOF)", "snapshot, 41 m old" or "empty" */
+/* "all data (AOF)", "snapshot, 41 m old" or "empty" */
 const char *copy_restart_text(const struct copy *c, int64_t now_ms,
 			      char out[static COPY_TEXT_BYTES]);
 /* Formats the loss if `kept` replaces `lost`, such as "3k keys" or "42 kB of writes". */

@@ -198,7 +198,8 @@ static void write_place(const struct node *n, char *out)
 		text_format(out, SENTENCE_BYTES, "on %s", node_host(n));
 	else
 		text_format(out, SENTENCE_BYTES,
-			    "in the server's dir or volume, with its file names if they differ");
+			    "in the server's data directory; adjust the file names if they are not "
+			    "the defaults");
 }
 
 char *kept_files_text(const struct node *n, unsigned files, char out[static SENTENCE_BYTES])
@@ -207,14 +208,15 @@ char *kept_files_text(const struct node *n, unsigned files, char out[static SENT
 
 	write_place(n, out);
 	if ((files & KEEPS_AOF) && n->copy.aof_bytes > 0)
-		text_append(out, SENTENCE_BYTES, "; it copies the AOF (%s)",
+		text_append(out, SENTENCE_BYTES, ". It copies the AOF (%s)",
 			    units_bytes(n->copy.aof_bytes, size));
 	else if (files & KEEPS_AOF)
-		text_append(out, SENTENCE_BYTES, "; it copies any AOF (size unknown)");
+		text_append(out, SENTENCE_BYTES, ". It copies the AOF, if any (size unknown)");
 	else if (n->info_at_ms != 0 && n->info.used_memory_bytes > 0)
-		text_append(out, SENTENCE_BYTES, "; it links the RDB file (up to %s)",
+		text_append(out, SENTENCE_BYTES, ". It backs up the RDB file (up to %s)",
 			    units_bytes(n->info.used_memory_bytes, size));
 	else
-		text_append(out, SENTENCE_BYTES, "; it links any RDB file (size unknown)");
+		text_append(out, SENTENCE_BYTES,
+			    ". It backs up the RDB file, if any (size unknown)");
 	return out;
 }

@@ -19,13 +19,13 @@ unsigned kept_files_of(const struct model *m, const struct node *n);
  * as its last word. It copies only if a tenth of that disk stays free, and a failure leaves nothing.
  */
 void kept_files_line(const struct node *n, unsigned files, struct buf *out);
-/* Writes where that line must run, and what it needs: "on db1; it copies the AOF (12 MB)". */
+/* Writes where that line must run, and what it needs: "on db1. It copies the AOF (12 MB)". */
 char *kept_files_text(const struct node *n, unsigned files, char out[static SENTENCE_BYTES]);
 
 #define KEPT_FILES_CONDITION "If the backup fails, do not start the server"
 #define KEPT_FILES_NO_SPACE                                                                        \
-	"add a directory on another disk to the end of the line. A start without the backup can "  \
-	"erase data that only this server has"
-#define KEPT_FILES_UNTIL "delete the new directory when the plan is complete and no data is missing"
+	"append a directory on another disk to the command. Starting without a backup can erase "  \
+	"data that only this server has"
+#define KEPT_FILES_UNTIL "delete the backup when the plan is complete and no data is missing"
 
 #endif

@@ -41,7 +41,7 @@ static const struct doctor_rule rules[] = {
 	    "lacks a module can crash in a full resync.",
      .advice = "make them equal (loadmodule, CONFIG SET, ACL SETUSER), then CONFIG REWRITE or ACL "
 	       "SAVE; or mute this finding",
-     .source = "rdb.c:rdbLoadObject",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = members_differ,
      .has_differences = true},
 };

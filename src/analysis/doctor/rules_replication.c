@@ -83,7 +83,7 @@ static bool backlog_short(const struct doctor_ctx *e, const struct group *g, cha
 	    master->info.backlog_size_bytes <= 0)
 		return false;
 	lasts_s = (double)master->info.backlog_size_bytes / master->repl_rate_bytes_s;
-	text_format(text, FINDING_TEXT_BYTES, "its backlog of %s holds the writes of %.0f s",
+	text_format(text, FINDING_TEXT_BYTES, "its backlog of %s holds only %.0f s of writes",
 		    units_bytes(master->info.backlog_size_bytes, size), lasts_s);
 	return lasts_s < BACKLOG_LEAST_S;
 }

@@ -19,7 +19,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_REBOOT] = "{who} restarted",
     [EVENT_ODOWN] = ("{who} is down: [{count} {Sentinel agrees|Sentinels agree}, {needed} "
 		     "needed|enough Sentinels agree]"),
-    [EVENT_ODOWN_OVER] = "{who} is no longer down for the quorum",
+    [EVENT_ODOWN_OVER] = "{who} is no longer down by quorum",
     [EVENT_NEW_EPOCH] = "a new {said}",
     [EVENT_TRY_FAILOVER] = "failover starts: {who} is to be replaced",
     [EVENT_FAILOVER_SELECT_SLAVE] = "choosing the replica to promote",
@@ -53,7 +53,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_NO_CONTACT] = "redoubt lost contact with {who}[: {said}]",
     [EVENT_NO_CONTACT_OVER] = "redoubt has contact with {who} again[ {said}]",
     [EVENT_CAUSE] = "{said}",
-    [EVENT_CAUSE_OVER] = "ended: {said}",
+    [EVENT_CAUSE_OVER] = "resolved: {said}",
     [EVENT_NODE_PFAIL] = "{who} may be down[: {said}]",
     [EVENT_NODE_PFAIL_OVER] = "{who} {is|are} no longer suspected",
     [EVENT_NODE_FAIL] = "{who} {is|are} down[: {said}]",
@@ -83,7 +83,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_CLIENT_ERRORS] = "{who} {said}",
     [EVENT_CLIENT_ERRORS_OVER] = "{who} {said}",
     [EVENT_PROBLEM] = "{said}",
-    [EVENT_PROBLEM_OVER] = "ended: [{who} ]{said}",
+    [EVENT_PROBLEM_OVER] = "resolved: [{who} ]{said}",
     [EVENT_LINK_FLAPS] = "{who} {said}",
     [EVENT_SAVE_FAILED] = "{who} could not save to disk",
     [EVENT_CAPTURED] = "{who} {said}",
@@ -167,7 +167,7 @@ static const char *sentence_of(const struct event *e)
 	if (e->kind == EVENT_MIGRATION_OVER && e->severity == SEVERITY_WARNING)
 		return "migration FAILED: {said}";
 	if (e->kind == EVENT_PROBLEM_OVER && e->n[DETAIL_HAS_SUBJECT])
-		return "ended: {said}";
+		return "resolved: {said}";
 	if (e->kind == EVENT_RESYNC && e->servers > 1)
 		return "{who} needed or served a full resync";
 	if (e->kind == EVENT_FAILOVER_END_FOR_TIMEOUT && e->severity != SEVERITY_WARNING)

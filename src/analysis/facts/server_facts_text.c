@@ -114,8 +114,8 @@ char *server_fact_explanation(const struct server_fact *f, char out[static SENTE
 	    [SERVER_FACT_RECONNECTS] = "its log has the causes; check the network and repl-timeout",
 	    [SERVER_FACT_SLOW_CALLS] = "all clients wait during each call; see the slow log",
 	    [SERVER_FACT_NO_DATA_NODE] = "if one runs there, redoubt needs its address as a target",
-	    [SERVER_FACT_SHARED_HISTORY] =
-		"one is a restored copy or a former replica; neither gets the other's writes",
+	    [SERVER_FACT_SHARED_HISTORY] = "one is a restored copy or a former replica of the "
+					   "other; they do not replicate to each other",
 	    [SERVER_FACT_ERRORS] =
 		"health checks, or clients with a wrong password or master name, get errors",
 	};

@@ -411,11 +411,11 @@ static void say_choice(struct forecast *out)
 	else if (first->offset != second->offset && second->offset == FACT_UNKNOWN)
 		text_format(out->text, sizeof(out->text), "most data");
 	else if (first->offset != second->offset)
-		text_format(out->text, sizeof(out->text), "most data: %s more than the next",
+		text_format(out->text, sizeof(out->text), "most data: %s ahead of the next replica",
 			    units_bytes(first->offset - second->offset, bytes));
 	else
 		text_format(out->text, sizeof(out->text),
-			    "a tie, Sentinel takes the lowest run id");
+			    "the replicas tie, and it has the lowest run id");
 }
 
 static void add_name(const struct model *m, uint32_t node_id, const char *before, char *out, size_t size)

@@ -287,7 +287,7 @@ void prove_sentinel_candidate(struct readiness_ctx *w)
 	check_promotion(w);
 	check_commands(w);
 	check_own_problems(w);
-	readiness_prove(w, "%s is known and reached by every Sentinel that answers",
+	readiness_prove(w, "every running Sentinel knows and reaches %s",
 			readiness_candidate_name(w, name));
 }
 
@@ -301,8 +301,7 @@ void prove_cluster_candidate(struct readiness_ctx *w)
 	if (!select_candidate(w, FORECAST_CRASH))
 		return;
 	check_own_problems(w);
-	readiness_prove(w, "%s is known and reached by enough masters",
-			readiness_candidate_name(w, name));
+	readiness_prove(w, "enough masters know and reach %s", readiness_candidate_name(w, name));
 }
 
 /* --- standalone replication ------------------------------------------------------------------- */

@@ -530,7 +530,8 @@ void availability_of_replica_reads(const struct node *n, struct availability *ou
 	if (server_was_loading(n))
 		refuse_for(out, DENIED_LOADING, "loading its data");
 	else if (server_was_unlinked(n) && n->denials.ping == ERROR_MASTERDOWN)
-		refuse_for(out, DENIED_STALE, "its master is lost, replica-serve-stale-data is no");
+		refuse_for(out, DENIED_STALE,
+			   "it has no link to its master, and replica-serve-stale-data is off");
 	else if (cluster_down(n, out))
 		check_reads_when_down(n, out);
 }

@@ -7,8 +7,8 @@
  */
 
 #define WAITS    "[; clients wait up to {wait}]"
-#define BY       "[ by {sender}]"
-#define BY_WHOLE "[ by {name} ({addr})| by {addr}| by {sender}]"
+#define BY       "[ from {sender}]"
+#define BY_WHOLE "[ from client {name} ({addr})| from {addr}| from {sender}]"
 #define OF_KEY   "{command} of [a {key}* key|one key]"
 #define LIKELY   "[ (likely by {likely by})]"
 #define TO_WHOM  "[ to {sender}|, likely to {likely by}]"
@@ -36,7 +36,7 @@
 SLOW(COMMAND, "command", "{command}" BY " takes {count} % of its time",
      "{command}" BY " blocks {node} {count} % of the time",
      "{command}[ by {name}] blocks {node}[ up to {wait}]",
-     STOP_THEM "[{in full}; in its code use {instead}]", .load = LOAD_SURVIVES_FAILOVER,
+     STOP_THEM "[{in full}; make it use {instead}]", .load = LOAD_SURVIVES_FAILOVER,
      .cause = "{command}" BY,
      .detail = "{command}" BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]",
      .remedies = {REMEDY_APPLICATION, REMEDY_DISCONNECT, REMEDY_SLOWLOG})
@@ -109,7 +109,8 @@ SLOW(HOST, "host", "busy {count} % of the time, but on a CPU for only {of} %",
      "{node} is busy {count} % of the time, but on a CPU for only {of} %",
      "{node} gets too little CPU time", NULL, .load = LOAD_ENDS_WITH_FAILOVER,
      .cause = "a host short of CPU",
-     .detail = "host short of CPU: {node} was busy for {count} % of the time, and ran for {of} %",
+     .detail = "the host is short of CPU: {node} needed a CPU {count} % of the time, but got one "
+	       "only {of} %",
      .remedies = {REMEDY_SWITCH_OVER})
 SLOW(BUSY, "busy", "busy {count} % of the time, with long stalls",
      "{node} is busy {count} % of the time, with long stalls",

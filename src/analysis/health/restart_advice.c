@@ -67,11 +67,12 @@ bool restart_retirement_warning(const struct model *m, const struct node *n,
 	if (!d || d->kind == KIND_CLUSTER || n->is_sentinel ||
 	    server_last_role(n) == ROLE_REPLICA || (!was_master && is_known_replica(m, n)))
 		return false;
-	text_format(out, SENTENCE_BYTES,
-		    "%s %s return as a master, which %s. Disable its service, or add replicaof to "
-		    "its configuration",
-		    endpoint_format(&n->addr, addr), was_master ? "would" : "may",
-		    d->kind == KIND_SENTINEL ? "no Sentinel demotes after a reset"
-					     : "nothing demotes");
+	text_format(
+	    out, SENTENCE_BYTES,
+	    "%s %s return as a second master, and %s. Disable its service, or add replicaof to "
+	    "its configuration",
+	    endpoint_format(&n->addr, addr), was_master ? "would" : "may",
+	    d->kind == KIND_SENTINEL ? "after SENTINEL RESET no Sentinel would demote it"
+				     : "nothing would demote it");
 	return true;
 }

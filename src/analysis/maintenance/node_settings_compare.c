@@ -194,7 +194,7 @@ const char *setting_change_text(const struct setting_change *c, char out[static 
 		now = c->now;
 	}
 	if (c->kind == SETTING_CHANGED)
-		FORMAT_OUT("had another %s before the restart: %s, now %s", c->name, before, now);
+		FORMAT_OUT("changed its %s in the restart, from %s to %s", c->name, before, now);
 	else if (c->kind == SETTING_USER_LOST)
 		FORMAT_OUT("had the user %s before the restart, but not now", c->name);
 	else if (c->kind == SETTING_USER_NEW)

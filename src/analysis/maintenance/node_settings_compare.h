@@ -48,8 +48,8 @@ void settings_unique_to_node(const struct model *m, const struct node *n,
 
 #define SETTING_TEXT_BYTES 320
 /*
- * Describes a change, as text that follows the node's name: "had another maxmemory before the
- * restart: 12 GB, now no limit". It names no cause, because a command may have made the change since.
+ * Describes a change, as text that follows the node's name: "changed its maxmemory in the
+ * restart, from 12 GB to no limit". It names no cause, because a command may have made the change since.
  */
 const char *setting_change_text(const struct setting_change *c,
 				char out[static SETTING_TEXT_BYTES]);

@@ -111,7 +111,7 @@ static void format_server_wait(const struct format_ctx *w, enum rejoin_wait wait
 	else if (wait == WAIT_CLUSTER_NODES)
 		FORMAT_OUT("is not reached by %s yet", w->addr);
 	else if (w->other)
-		FORMAT_OUT("is not listed as running by Sentinel %s yet", w->addr);
+		FORMAT_OUT("is up, but Sentinel %s does not see it yet", w->addr);
 	else
 		FORMAT_OUT("has no Sentinel that answers");
 }

@@ -161,7 +161,7 @@ static const char *full_resync_reason(const struct restart_cost *c)
 	if (c->store == STORE_PRELOADS)
 		return "it loads the backup in preload-file";
 	if (c->store == STORE_NOTHING)
-		return "it saves nothing";
+		return "it has no persistence";
 	return c->as_master ? "it is older than 7.0" : "the backlog is too small for its restart";
 }
 

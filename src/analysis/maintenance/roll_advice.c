@@ -60,7 +60,7 @@ static void advise_command(const struct advice *a, const char *label)
 	text_format(a->out->command, sizeof(a->out->command), "%s", command);
 	if (has_sentinel(p->next.step))
 		add_line(a, HEALTH_OK, "keep",
-			 "the Sentinel's file: without it, it is counted twice");
+			 "the Sentinel's configuration file, or its peers count it twice");
 	if (is_pod)
 		add_line(a, HEALTH_WARNING, "not",
 			 "kubectl rollout restart: it does not wait for replicas to sync");
@@ -76,7 +76,7 @@ static void advise_switchover(const struct advice *a)
 		 by_key ? "Enter switches" : "switch", endpoint_format(&next->node->addr, from),
 		 endpoint_format(&next->to->addr, to));
 	if (a->options->cannot_act)
-		add_line(a, HEALTH_UNKNOWN, "not here", "%s", a->options->cannot_act);
+		add_line(a, HEALTH_UNKNOWN, "blocked", "%s", a->options->cannot_act);
 	if (!rdb_can_load(next->node, next->to))
 		add_line(a, HEALTH_WARNING, "hurry",
 			 "upgrade %s right after it: a full resync would empty it", from);
@@ -257,13 +257,13 @@ static void advise_waits(const struct advice *a)
 			if ((member->state == ROLL_DOWN || member->state == ROLL_RETURNING) &&
 			    count++ < NAMED_MAX)
 				add_line(a, is_stuck ? HEALTH_CRITICAL : HEALTH_OK,
-					 is_stuck ? "stuck" : "waits for", "%s %s%s",
+					 is_stuck ? "stuck" : "pending", "%s %s%s",
 					 roll_member_name(member, addr),
 					 roll_wait_text(p, member, text),
 					 since_restart(member, since));
 		}
 	if (count > NAMED_MAX)
-		add_line(a, HEALTH_OK, "waits for", "%zu more", count - NAMED_MAX);
+		add_line(a, HEALTH_OK, "pending", "%zu more", count - NAMED_MAX);
 }
 
 static void advise_nodes_down(const struct advice *a)

@@ -156,7 +156,7 @@ static void check_replicas(struct stop_ctx *s, const struct copies *c)
 	check_min_replicas(s, c);
 	if (c->staying == 0)
 		stop_add_reason(s, make_reason(c, STOP_LAST_REPLICA, STOP_LESS_SAFE, c->master),
-				"%s has the only copy meanwhile; another replica would help", addr);
+				"%s is left without a replica", addr);
 	else if (c->all_ready && !host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_CRASH,
 							 s->now_ms, NULL, why, sizeof(why)))
 		stop_add_reason(s, make_reason(c, STOP_NO_TAKEOVER, STOP_LESS_SAFE, c->master),

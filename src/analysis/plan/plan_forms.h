@@ -13,12 +13,12 @@
 
 #define CAN_RETURN  "Can it be brought back?"
 #define REALLY_OFF  "Is it really off?"
-#define SEE_LOG     "check {its log|their logs}; "
+#define SEE_LOG     "check {its log|their logs} for the cause. "
 #define ACCEPT      "[{on screen}type :accept-replicas|run redoubt --accept-replicas {group}]"
 #define SAVE_IN_LOG " (log: \"final RDB snapshot\", then \"DB saved\")"
 #define WAIT_UNTIL(verb)                                                                           \
 	"[wait {how long} for {said} to " verb "|wait for {said} to " verb                         \
-	"[{in full} (check after {time limit} without progress)]]"
+	"[{in full} (investigate if it stalls for {time limit})]]"
 
 /* --- restoring writes --- */
 
@@ -35,8 +35,8 @@ FORM(STEP_CHECK_FORWARDS, PLAN_FIX, WHEN_REPORTED,
      .reason = "all ports closed together. If only the tunnel has ended, the servers still run")
 FORM(STEP_KEEP_WRITES, PLAN_KEEP_WRITES, WHEN_MASTER, .action = "keep-writes", .is_typed = true,
      .text = "keep the writes of {said} NOW",
-     .reason = "[{other}|the master] lacks them, and a dashboard can read them only while they "
-	       "are in the backlog")
+     .reason = "[{other}|the master] lacks these writes. Save them before {said} is demoted, or "
+	       "its backlog overflows")
 FORM(STEP_BACK_UP, PLAN_BACKUP, WHEN_MEMBER, .action = "bgsave", .text = "back up {said} NOW",
      .line = "back up {said} NOW: {it has|they have} data that the master may lack",
      .reason = "{it has|they have} data that [{other}|the master] may lack",
@@ -92,30 +92,30 @@ FORM(
     STEP_STOP_RIVAL, PLAN_STOP, WHEN_NOT_STOPPED, .text = "stop {said}[ until {other} is back]",
     .reason = "an automatic failover would promote {its|their} older data, and erase the best copy")
 FORM(STEP_FENCE, PLAN_STOP, WHEN_NOT_STOPPED, .text = "make sure that {said} is stopped",
-     .reason = "if that master returns, its replicas copy its worse data", .question = REALLY_OFF,
+     .reason = "if that master returns, its replicas copy its older data", .question = REALLY_OFF,
      .answers = {ANSWER_OFF, ANSWER_GONE})
 FORM(STEP_START_BEST, PLAN_START, WHEN_DOWN, .text = "start {said}",
-     .reason = SEE_LOG "{its|their} files may have the best copy", .question = CAN_RETURN,
-     .answers = {ANSWER_GONE})
+     .reason = SEE_LOG "{Its|Their} files may have the best copy of the data",
+     .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_START_TO_COMPARE, PLAN_START, WHEN_DOWN,
      .text = "start {said} as {a replica|replicas}[ of {other}], not as the master",
      .brief = "start {said} as {a replica|replicas}[ of {other}]",
-     .reason =
-	 "{its|their} files may have the best copy; no server resyncs while none is the master",
+     .reason = "{its|their} files may have the best copy of the data. Without a master, no resync "
+	       "can overwrite them",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_RECONNECT_BEST, PLAN_RECONNECT, WHEN_SILENT,
      .text = "reconnect {said}, which may have the best data", .brief = "reconnect {said}",
-     .reason = "check power, then network", .question = REALLY_OFF,
-     .answers = {ANSWER_OFF, ANSWER_GONE})
+     .reason = "check that the {host has|hosts have} power, then check the network",
+     .question = REALLY_OFF, .answers = {ANSWER_OFF, ANSWER_GONE})
 FORM(STEP_RESUME_BEST, PLAN_RECONNECT, WHEN_SILENT,
      .text = "unblock {said}, which may have the best data", .brief = "unblock {said}",
-     .reason = "the process is suspended, swapping or in a long command", .question = REALLY_OFF,
-     .answers = {ANSWER_OFF, ANSWER_GONE})
+     .reason = "the process may be suspended, swapping or busy with a long command",
+     .question = REALLY_OFF, .answers = {ANSWER_OFF, ANSWER_GONE})
 FORM(STEP_POWER_BEST, PLAN_RECONNECT, WHEN_DOWN, .text = "power on the {host|hosts} of {said}",
-     .reason = "{its|their} files may have the best copy", .question = CAN_RETURN,
+     .reason = "{its|their} files may have the best copy of the data", .question = CAN_RETURN,
      .answers = {ANSWER_GONE})
 FORM(STEP_START_MASTER, PLAN_START, WHEN_DOWN, .text = "start {said}",
-     .reason = SEE_LOG "no other server has more data than {its|their} files",
+     .reason = SEE_LOG "No other server has more data than {it has|they have} on disk",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_CONFIRM, PLAN_RECONNECT, WHEN_SILENT,
      .text = "check from an application's host whether {said} still {works|work}",
@@ -130,30 +130,30 @@ FORM(STEP_RESUME_MASTER, PLAN_RECONNECT, WHEN_SILENT,
      .question = REALLY_OFF, .answers = {ANSWER_OFF})
 FORM(STEP_PROMOTE, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .text = "promote {said}[, or start {other}]",
-     .reason = "no better copy is available, and the servers would not promote it")
+     .reason = "it has the newest available data, and no automatic failover will promote it")
 FORM(STEP_TAKEOVER, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .text = "promote {said} with TAKEOVER", .brief = "promote {said}",
-     .reason = "no better copy is available, and [{old epoch}|too few masters can vote]")
+     .reason = "it has the newest available data, and  [{old epoch}|too few masters can vote]")
 FORM(STEP_PROMOTE_DIRECTLY, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
      .text = "promote {said}[{in full} without the Sentinels]",
-     .reason = "no better copy is available, and the Sentinels would not promote it")
+     .reason = "it has the newest available data, and  the Sentinels would not promote it")
 FORM(STEP_PROMOTE_ORPHAN, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "assign-slots",
      .text = "promote {said}",
      .reason = "its master lost its node id, and a resync would erase the keys",
      .provides = GATE_RESYNC)
 FORM(STEP_PROMOTE_UNLISTED, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint", .is_typed = true,
      .text = "promote {said}",
-     .reason = "no better copy is available, and the Sentinels have forgotten it")
+     .reason = "it has the newest available data, and  the Sentinels have forgotten it")
 FORM(STEP_DETACH, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
      .text = "if unwanted, make {said} a master again[{in full}; it may be an intruder: change the "
 	     "password]",
      .brief = "if {said} should be master, detach it",
      .reason = "it was the master, and replicates from a server outside its group"
 	       "[. If {other} is its intended master, restore that link instead]")
-FORM(
-    STEP_REPOINT, PLAN_REPOINT, WHEN_REPORTED, .action = "repoint", .is_typed = true,
-    .text = "point the Sentinels at {said}",
-    .reason = "they send clients [to the former address of {other}|elsewhere, and would demote it]")
+FORM(STEP_REPOINT, PLAN_REPOINT, WHEN_REPORTED, .action = "repoint", .is_typed = true,
+     .text = "point the Sentinels at {said}",
+     .reason = "the Sentinels send clients [to the former address of {other}|to another server, "
+	       "and would demote this one]")
 FORM(STEP_SEPARATE, PLAN_FIX, WHEN_REPORTED,
      .text = "give Sentinel {said} its own id, then restart redoubt",
      .brief = "give Sentinel {said} its own id",
@@ -173,7 +173,8 @@ FORM(STEP_UNITE, PLAN_REPOINT, WHEN_MASTER, .action = "repoint",
      .reason = "they then make [{other}|the other master] a replica, which erases its data")
 FORM(STEP_DEMOTE, PLAN_REPLICATE, WHEN_MASTER, .action = "demote",
      .text = "make {said} {a replica|replicas}[{in full} of {other}]",
-     .reason = "writes to a second master never reach [{other}|the master]; send its clients there")
+     .reason = "writes to {said} never reach [{other}|the master]. Point the clients at "
+	       "[{other}|the master]")
 FORM(STEP_STOP_SECOND, PLAN_STOP, WHEN_NOT_STOPPED, .text = "stop the old {master|masters} {said}",
      .reason = "it was replaced[ by {other}], cannot be demoted, and may still accept writes")
 FORM(STEP_MEET, PLAN_MEET, WHEN_NOT_STOPPED, .action = "meet", .provides = GATE_JOINED,
@@ -217,8 +218,8 @@ FORM(STEP_REBUILD, PLAN_RESTORE, WHEN_DOWN,
      .text = "start a new master from a backup, at the address of {said}",
      .brief = "restore {said} from a backup", .reason = "all servers of the group are gone")
 FORM(STEP_REDIRECT, PLAN_FIX, WHEN_MASTER, .text = "point the applications at {said}",
-     .reason = "it has had no write since it replaced [{other}|the old master], and standalone "
-	       "replication redirects no client")
+     .reason = "no client has written to it since it replaced [{other}|the old master]. Without "
+	       "Sentinels, clients are not redirected")
 FORM(STEP_CHECK_ELECTION, PLAN_FIX, WHEN_REPORTED,
      .text = "do not count on the failover of {said}: it is overdue",
      .reason = "it may never finish. If clients cannot write there, fail over manually",
@@ -232,17 +233,18 @@ FORM(STEP_CHECK_STALLED, PLAN_FIX, WHEN_NOT_STOPPED,
      .reason = "{its|their} load, resync or shutdown has stalled")
 FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_ELECTION,
      .text = "wait [{how long} ]for the failover of {said}",
-     .reason = "{actor} should complete it[ in {time limit} at most]")
+     .reason = "{actor} should complete the failover[ within {time limit}]")
 FORM(STEP_AWAIT_CLUSTER, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_ELECTION,
      .text = "wait [{how long} ]for the cluster to serve clients",
      .brief = "wait [{how long} ]for {said} to serve clients",
-     .reason = "each slot has a master again, but masters that were in a minority wait up to 5 s")
+     .reason = "every slot has a master again. After a partition, masters wait up to 5 s before "
+	       "they serve clients")
 FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_TILT,
      .text = "wait [{how long} ]for the Sentinels to leave TILT mode",
      .reason = "Sentinels do not act for 30 s after a stall")
 FORM(STEP_AWAIT_PEERS, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_ELECTION,
      .text = "wait [{how long} ]for the servers to reconnect",
-     .reason = "their reports are out of date", .provides = GATE_SETTLED)
+     .reason = "the servers' reports about each other are out of date", .provides = GATE_SETTLED)
 FORM(STEP_AWAIT_CLEARED, PLAN_WAIT, WHEN_MASTER, .overdue = STEP_CHECK_ELECTION,
      .text = "wait [{how long} ]until {said} is no longer flagged",
      .reason = "it has returned, but a replica that reconnects now can be elected with older data")
@@ -276,16 +278,14 @@ FORM(STEP_COPY_FILES, PLAN_BACKUP, WHEN_MEMBER, .text = "back up the data files 
      .reason = "a resync erases any writes that [{other}|the master] lacks",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP, WHEN_MEMBER,
-     .text = "back up {said} before {it reconnects|they reconnect}, if {it|they} can return",
+     .text = "if {said} can be recovered, back {it|them} up before {it reconnects|they reconnect}",
      .brief = "back up {said}, if {it|they} can return",
-     .reason = "[{other}|the master] may lack its last writes. With its network blocked, boot or "
-	       "resume it if needed, and copy its data. If it is lost for good, answer gone",
+     .reason = "it may have writes that [{other}|the master] lacks. Block its network, start it if "
+	       "needed, and copy its data",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_START_SENTINEL, PLAN_START, WHEN_DOWN,
      .text = "start {Sentinel|Sentinels} {said}[{in full}, unless {it was|they were} {retired}]",
-     .reason = SEE_LOG
-     "an automatic failover needs most Sentinels"
-     "[{on screen}; if removed on purpose, press Enter, then Tab, to mark {it|them} as gone]",
+     .reason = SEE_LOG "An automatic failover needs a majority of the Sentinels",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_MANAGER_CHANGES, PLAN_FIX, WHEN_REPORTED,
      .text = "do not change {said} while {manager} may act", MANAGER_REASON)
@@ -294,12 +294,13 @@ FORM(STEP_REPLICATE, PLAN_REPLICATE, WHEN_NOT_STOPPED, .action = "repoint", .is_
      .reason = "{it does|they do} not replicate from the master")
 FORM(STEP_START_AS_REPLICA, PLAN_START, WHEN_DOWN,
      .text = "start {said} as {a replica|replicas}[ of {other}]",
-     .reason = SEE_LOG "{its|their} configuration may name no master, or a former one",
+     .reason = SEE_LOG "Set replicaof in {its|their} configuration first, or {it may start as a "
+		       "master|they may start as masters}",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_START, PLAN_START, WHEN_DOWN, .text = "start {said}[, but {before resync}]",
-     .reason = SEE_LOG "{it rejoins as a replica|they rejoin as replicas}; if removed on purpose, "
-		       "[{on screen}press Enter, then Tab, to mark {it|them} as gone|run redoubt "
-		       "--accept-replicas {group}|answer gone]",
+     .reason = SEE_LOG
+     "Once started, {it rejoins as a replica|they rejoin as replicas}[{on screen}|. If {it "
+     "was|they were} removed on purpose, run redoubt --accept-replicas {group}]",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_RECONNECT, PLAN_RECONNECT, WHEN_SILENT, .text = "power on or reconnect {said}",
      .reason = "the {server does|servers do} not respond", .question = CAN_RETURN,
@@ -309,7 +310,8 @@ FORM(STEP_CHECK_HIDDEN, PLAN_RECONNECT, WHEN_SILENT, .text = "start or reconnect
      .answers = {ANSWER_GONE}, .needs = GATE_SETTLED)
 FORM(STEP_RESUME, PLAN_RECONNECT, WHEN_SILENT,
      .text = "unblock {said}[{in full}: clients may hang on {it|them}]",
-     .reason = "the process is suspended, swapping or in a long command, or its port is blocked",
+     .reason = "the process may be suspended, swapping or busy with a long command, or its port "
+	       "may be blocked",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_FIX, PLAN_FIX, WHEN_REPORTED, .text = NULL)
 FORM(STEP_START_UNKNOWN, PLAN_START, WHEN_DOWN,
@@ -347,7 +349,7 @@ FORM(STEP_AWAIT_EXIT, PLAN_WAIT, WHEN_NOT_STOPPED, .overdue = STEP_CHECK_STALLED
      .reason = "a server does not answer during its last save")
 FORM(STEP_AWAIT_DEMOTION, PLAN_WAIT, WHEN_MASTER, .overdue = STEP_CHECK_ELECTION,
      .text = "wait [{how long} ]for the demotion of {said}",
-     .reason = "{actor} should make a returned master a replica")
+     .reason = "{actor} should turn the old master into a replica")
 FORM(STEP_AWAIT_SYNC, PLAN_WAIT, WHEN_NOT_STOPPED, .overdue = STEP_CHECK_STALLED,
      .text = WAIT_UNTIL("sync"), .reason = "the group is redundant again afterwards")
 
@@ -393,7 +395,7 @@ FORM(STEP_UNMONITOR, PLAN_FORGET, WHEN_REPORTED, .action = "unmonitor",
      .reason = "{said} is a replica; clients must use the name of its master[ {other}]")
 FORM(STEP_ADD_REPLICA, PLAN_ADD_REPLICA, WHEN_NO_SPARE_REPLICA,
      .text = "add a replica to {said}, or " ACCEPT, .brief = "add a replica to {said}",
-     .reason = "{it has|they have} too few, unless that is intended"
+     .reason = "{it has|they have} fewer replicas than expected"
 	       "[{on screen}. :replicate ADDRESS attaches a new server]")
 FORM(STEP_ADD_SENTINEL, PLAN_FIX, WHEN_REPORTED, .text = "replace {Sentinel|Sentinels} {said}",
      .reason = "with fewer than three, the loss of one prevents an automatic failover")
@@ -401,8 +403,8 @@ FORM(STEP_RESTORE, PLAN_RESTORE, WHEN_REPORTED, .text = "restore a backup to {sa
      .reason = "{said} lost keys that no running replica has")
 FORM(STEP_CHECK_WRITES, PLAN_RESTORE, WHEN_REPORTED,
      .text = "check which writes {said} lacks, then type :ack",
-     .reason = "redoubt cannot know whether clients saw the replies, or have retried: a repeated "
-	       "write may apply twice. An older backup would undo later writes")
+     .reason = "clients may have retried these writes, so repeating one can apply it twice. "
+	       "Restoring a backup would undo newer writes")
 FORM(STEP_REMOVE_TARGET, PLAN_FIX, WHEN_SILENT, .text = "remove {said} from redoubt's targets",
      .reason = "redoubt keeps reporting a target that is down")
 
@@ -426,7 +428,8 @@ FORM(HOLD_UNKNOWN, PLAN_START, WHEN_MEMBER, .is_hold = true,
      .text = "do not start {said} yet if {it|one} is a master",
      .reason = "its replicas must run first, because they may have better data")
 FORM(HOLD_RECONNECT, PLAN_RECONNECT, WHEN_MEMBER, .is_hold = true,
-     .text = "do not reconnect {said} yet", .reason = "a resync may overwrite the better copy")
+     .text = "do not reconnect {said} yet",
+     .reason = "a resync could overwrite newer data with older data")
 FORM(HOLD_RESTART, PLAN_STOP, WHEN_MEMBER, .is_hold = true, .text = "do not restart {said}",
      .reason = "{its|their} files may lack data that is in memory")
 FORM(HOLD_PROMOTE, PLAN_PROMOTE, WHEN_REPORTED, .is_hold = true,

@@ -37,7 +37,7 @@ static void describe_two_masters(const struct model *m, const struct group *g,
 	out->split_since_ms = out->since_ms = since_ms;
 	if (majority != NULL)
 		endpoint_format(&majority->facts.addr, ours);
-	text_format(out->text, sizeof(out->text), "%s%s: %s, but %s for Sentinel %s",
+	text_format(out->text, sizeof(out->text), "%s%s: %s, and %s according to Sentinel %s",
 		    node_is_hidden(named) || server_is_replica(named) || server_is_loading(named) ||
 			    node_is_down(m, named)
 			? "different masters"
@@ -94,7 +94,7 @@ static void detect_split_brain(const struct model *m, const struct group *g, boo
 	out->split_brain = true;
 	out->split_since_ms = out->since_ms = stray.since_ms;
 	text_format(out->text, sizeof(out->text),
-		    "two masters%s: %s is the real one, %s the old one",
+		    "two masters%s: %s is the current one, %s the old one",
 		    units_for(now_ms, stray.since_ms, age),
 		    endpoint_format(&model_node(m, stray.master_id)->addr, named),
 		    endpoint_format(&model_node(m, stray.node_id)->addr, other));

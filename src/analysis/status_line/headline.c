@@ -61,6 +61,9 @@ static bool report_healthy_masters(struct headline_ctx *t)
 	bool has_slot_map = d->cluster && d->cluster->mapped;
 
 	t->about.count = has_slot_map ? d->cluster->owner_count : d->group_count;
+	/* The Fleet counts the masters of all deployments right below. */
+	if (t->has_panes && model_deployment_count(t->m) > 1)
+		PUT(t->detail, "this deployment");
 	return headline_choose(t, d->kind == KIND_CLUSTER ? LINE_CLUSTER_WELL : LINE_MASTERS_WELL);
 }
 

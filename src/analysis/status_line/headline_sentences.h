@@ -34,11 +34,11 @@ HEALTHY(MASTER_EMPTY, .text = "master {master} is empty, and was started {time} 
 	.brief = "master {master} is empty")
 HEALTHY(MASTER_GUARDED, .text = "{master} is master", .note = "if it fails, " NEXT " is promoted",
 	.notes_candidate = true)
-HEALTHY(MASTERS_WELL, .text = "{all} {master is|masters are} up")
+HEALTHY(MASTERS_WELL, .text = "{all} {master|masters}[ of {said}] {is|are} up")
 HEALTHY(MASTER_REPORTED, .text = "{master} is master, and its peers report no fault",
 	.brief = "master {master} is reported up")
-HEALTHY(MASTERS_REPORTED, .text = "all masters are up, their peers report",
-	.brief = "all masters are reported up")
+HEALTHY(MASTERS_REPORTED, .text = "redoubt does not reach every master, but their peers do",
+	.brief = "their peers report all masters up")
 #define RECONNECTING "[{count} of {of} clients {is|are} back|clients may still be reconnecting]"
 HEALTHY(CLIENTS_RETRY, .state = "RECOVERING", .text = "[{master} is master|all masters are up]",
 	.note = RECONNECTING)
@@ -99,7 +99,7 @@ NO_MASTER(MAY_FAIL_OVER, .brief = IS_DOWN, .more = "[; {said}]",
 	  .note_brief = "a failover may come" SOON)
 NO_MASTER(MAY_RESTART, .needs_patience = true, .text = IS_DOWN,
 	  .note = "if it stays down, promote " NEXT "[ in {time limit}]",
-	  .note_brief = "fail over if it lasts")
+	  .note_brief = "fail over if it stays down")
 NO_MASTER(MANAGER_ACTS, .text = IS_DOWN, .note = "its failover is up to {manager}")
 NO_MASTER(SENTINELS_ACT, .text = IS_DOWN, SENTINELS_REPLACE)
 NO_MASTER(REPLICA_ACTS, .text = IS_DOWN, REPLICA_REPLACES)

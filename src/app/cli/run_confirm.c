@@ -89,7 +89,7 @@ enum confirm run_prompt(struct app *app, uint32_t deployment_id, const struct sh
 							   : "try, redoubt rewrites the files");
 	/* Discards input that was typed before the prompt. */
 	tcflush(STDIN_FILENO, TCIFLUSH);
-	fprintf(stderr, "Type %s to go ahead, Ctrl-C leaves: ", sheet_confirmation(&shown));
+	fprintf(stderr, "Type %s to go ahead, Ctrl-C cancels: ", sheet_confirmation(&shown));
 	ev_io_init(&io, on_input, STDIN_FILENO, EV_READ);
 	io.data = &prompt_input;
 	ev_io_start(app->loop, &io);

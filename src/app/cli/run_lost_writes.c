@@ -78,7 +78,7 @@ static bool prompt_confirmation(const struct options *o, const char *name)
 
 	if (o->yes)
 		return true;
-	fprintf(stderr, "Type %s to go ahead, Ctrl-C leaves: ", name);
+	fprintf(stderr, "Type %s to go ahead, Ctrl-C cancels: ", name);
 	if (!fgets(line, sizeof(line), stdin))
 		return false;
 	line[strcspn(line, "\r\n")] = '\0';

@@ -132,7 +132,8 @@ static void send_confirmation(struct control_client *c, const struct give_back *
 	}
 	if (c->request == REQUEST_GIVE)
 		send_line(c, CONTROL_DIALOG,
-			  "A give-back can undo later commands. --save writes files instead.");
+			  "Giving writes back can undo later commands. To save them to files "
+			  "instead, use --save.");
 	send_line(c, CONTROL_PROMPT, g->name);
 	mem_wipe_free(s, sizeof(*s));
 }

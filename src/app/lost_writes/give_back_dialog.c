@@ -167,10 +167,10 @@ static void add_replay_risks(const struct give_back *g, const struct write_set *
 {
 	size_t undated = g->plan->totals.undated_keys;
 
-	sheet_line_add(
-	    out, HEALTH_WARNING, "risk",
-	    "these writes can undo later commands that had no effect on the new master, "
-	    "such as a lock's release, a DEL of a missing key or an SADD of an existing member");
+	sheet_line_add(out, HEALTH_WARNING, "risk",
+		       "these writes can undo later commands that changed nothing on the new "
+		       "master. For example, a key comes back although a client has deleted it "
+		       "since, or a released lock is set again");
 	if (s->facts.lost_bytes != 0)
 		sheet_line_add(
 		    out, HEALTH_WARNING, "risk",

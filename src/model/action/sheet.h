@@ -67,6 +67,7 @@ struct sheet {
 	bool own_words;           /* the outcome needs none before it */
 	bool lists_commands;      /* `command` is one of a sequence, and is never shown alone */
 	bool shows_details;       /* commands and details replace the summary */
+	bool has_ambiguous_name;  /* a server of another deployment has the same short name */
 	int64_t opened_ms;
 	struct sheet_summary summary;
 };

@@ -35,8 +35,14 @@ struct naming {
 	enum { IN_HEADER, IN_SUMMARY, IN_DETAILS } place;
 };
 
-/* Hosts and socket paths stay, because they may be arguments. A brief address that contains its
- * name is shown in the header, or else among the details. */
+/* Short names are unique only within a deployment. */
+static bool is_shared(const struct model *m, const char *name, bool of_host)
+{
+	return model_deployment_count(m) > 1 && !node_by_short_name(m, name, of_host);
+}
+
+/* Hosts and socket paths stay, because they may be arguments. An address also stays in the header
+ * if it is brief, and its name could mean a server of another deployment. */
 static const char *name_and_list(void *owner, const char *address)
 {
 	struct naming *n = owner;
@@ -53,16 +59,17 @@ static const char *name_and_list(void *owner, const char *address)
 	text_format(stem, sizeof(stem), "%.*s", (int)node_name_stem(name), name);
 	bool is_evident = text_contains(address, stem);
 	bool is_brief = is_evident && strlen(address) <= BRIEF_ADDRESS_BYTES;
+	bool is_ambiguous = n->place != IN_DETAILS && is_shared(n->names.model, name, false);
 
-	if ((is_brief && n->place == IN_HEADER) || s->line_count == SHEET_LINES_MAX)
+	if ((is_ambiguous && is_brief && n->place == IN_HEADER) || s->line_count == SHEET_LINES_MAX)
 		return NULL;
-	if (is_brief || n->place == IN_DETAILS) {
-		sheet_detail_add(s, HEALTH_OK, "address", "%s is %s", name, address);
-	} else {
+	s->has_ambiguous_name |= is_ambiguous;
+	if (is_brief || n->place == IN_DETAILS)
+		sheet_line_add(s, HEALTH_OK, "address", "%s is %s", name, address);
+	else
 		sheet_line_add(s, HEALTH_OK, "", "%s%s%s", is_evident ? "" : name,
 			       is_evident ? "" : " is ", address);
-		s->lines[s->line_count - 1].kind = SHEET_ADDRESS;
-	}
+	s->lines[s->line_count - 1].kind = SHEET_ADDRESS;
 	return name;
 }
 
@@ -79,6 +86,7 @@ static const char *name_and_list_host(void *owner, const char *host)
 	    (*string_map_put(&n->listed, host))++ == 0) {
 		sheet_line_add(n->sheet, HEALTH_OK, "", "%s is %s", name, host);
 		n->sheet->lines[n->sheet->line_count - 1].kind = SHEET_ADDRESS;
+		n->sheet->has_ambiguous_name |= is_shared(n->names.model, name, true);
 	}
 	return name;
 }

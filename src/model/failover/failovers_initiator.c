@@ -238,7 +238,7 @@ void failover_starter_name(const struct failover_record *f, char *out, size_t si
 	if (f->starter.state != STARTER_FOUND)
 		return;
 	text_format(out, size, "%s%s%s%s%s%s%s%s%s", c->operator_name,
-		    c->operator_name[0] != '\0' ? ", with another redoubt: " : "", c->addr,
+		    c->operator_name[0] != '\0' ? ", from another redoubt at " : "", c->addr,
 		    named ? ", name " : "", named ? c->name : "", user ? ", user " : "",
 		    user ? c->user : "", c->library[0] != '\0' ? ", " : "", c->library);
 }

@@ -12,8 +12,8 @@ static const struct {
 	const char *name, *meaning;
 } answers[] = {
     [ANSWER_NONE] = {"none", "the earlier answer is withdrawn"},
-    [ANSWER_OFF] = {"off", "not running, but may return"},
-    [ANSWER_GONE] = {"gone", "not running; continue without its data"},
+    [ANSWER_OFF] = {"off", "it is not running, but may return"},
+    [ANSWER_GONE] = {"gone", "it will not return, and its data is given up"},
     [ANSWER_SAVED] = {"saved", "its data is backed up"},
     [ANSWER_DISCARD] = {"discard", "give up its data, and let it resync"},
     [ANSWER_RECOVER] = {"recover", "it can return; interrupt the service for its data"},

@@ -36,7 +36,7 @@ same_moment() {
 		"$(grep '^redoubt_finding' <<<"$metrics")"
 	equal "$state: the screen: its findings" \
 		"$(in_snapshot '.findings[] | "\(.subject)\(if .others > 0 then " +\(.others)" else "" end) \(.message)"' | without_host)" \
-		"$(sed -En '/where .* finding/,/^│ *│$/s/^│[✖◐•](.*)│$/\1/p' <<<"$doctor" | grep -v 'if lost: ' | one_space | without_host)"
+		"$(sed -En '/where .* finding/,/^│ *│$/s/^│[✖◐•](.*)│$/\1/p' <<<"$doctor" | grep -v 'if it fails, ' | one_space | without_host)"
 	equal "$state: Prometheus: which servers are up" \
 		"$(in_snapshot '.name as $name | .nodes[] | "redis_up{deployment=\($name | @json),instance=\(.addr | @json)} \(if .status == "up" or .status == "loading" then 1 else 0 end)"' | sort)" \
 		"$(grep '^redis_up{' <<<"$metrics" | sort)"

@@ -243,6 +243,8 @@ static void text_is_cut_between_clauses(void)
 	shortened("cache: ended: the link is slow", 25, "cache: ended: the link~");
 	shortened("no reply for 4 s", 14, "no reply for~");
 	shortened("10.0.0.1:6379 is master", 9, "10.0.0.1~");
+	shortened("writes to 10.77.11.104 are lost", 21, "writes to~");
+	shortened("3.7k keys, master", 14, "3.7k keys~");
 	assert_int_equal(text_clause(text, 7), 0);
 }
 

@@ -15,7 +15,7 @@ static void sheet(void **state)
 	assert_string_equal(a->sheet.confirm, "mymaster");
 	assert_has(a->sheet.target, "3 Sentinels, one after the other");
 	assert_true(has_line(a, "forgotten", "none"));
-	assert_true(has_line(a, "blind", "each for 2 to 10 s"));
+	assert_true(has_line(a, "meanwhile", "each for 2 to 10 s"));
 	assert_true(has_line(a, "Sentinel", "26003  knows the master, all replicas and Sentinels"));
 	assert_false(action_confirmed(a, ""));
 	action_free(a);

@@ -70,7 +70,7 @@ static void says_who_is_passed_over(void **state)
 	action_free(a);
 	lists(&w, 26001, 0, 0, 300);
 	a = open_on(&w, &action_failover, 21001);
-	assert_true(has_line(a, "promoted", "none: no replica can be promoted, the answer will be NOGOODSLAVE"));
+	assert_true(has_line(a, "promoted", "none: no replica can be promoted, so the Sentinel will refuse with NOGOODSLAVE"));
 	/* the server decides, and its words are shown */
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	action_free(a);

@@ -298,7 +298,7 @@ static void the_history_is_only_a_lower_bound(void **state)
 		struct copy master = copy(0);
 
 		assert_string_equal(copy_held_text(&master, NULL, text), "500 keys, master");
-		assert_string_equal(copy_restart_text(&master, o.w.now, text), "the same (AOF)");
+		assert_string_equal(copy_restart_text(&master, o.w.now, text), "all data (AOF)");
 		assert_int_equal(order(1, 0), COPY_EQUAL);
 		assert_int_equal(order(2, 0), COPY_OLDER);
 	}

@@ -248,7 +248,7 @@ static void small_backlog_is_reported(void **state)
 	apply_master_info(&w, 5000, "");
 	w.now += 1000;
 	apply_master_info(&w, 105000, "");
-	assert_finding(&w, "backlog-short", "1.0 MB holds the writes of 10 s");
+	assert_finding(&w, "backlog-short", "1.0 MB holds only 10 s of writes");
 	world_end(&w);
 }
 

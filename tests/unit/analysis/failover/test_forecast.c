@@ -212,7 +212,7 @@ static void priority_then_offset_then_run_id(void **state)
 	snprintf(b.run_id, sizeof(b.run_id), "BBBB");
 	assert_int_equal(chosen(a, b, "best priority: 50, the lowest number"), 21003);
 	b.priority = 100;
-	assert_int_equal(chosen(a, b, "4.9 kB more than the next"), 21002);
+	assert_int_equal(chosen(a, b, "4.9 kB ahead of the next replica"), 21002);
 	b.repl_offset = 9001;
 	assert_int_equal(chosen(a, b, "most data"), 21003);
 	b.repl_offset = 9000;
@@ -367,7 +367,7 @@ static void master_lost(void **state)
 	stopped(&w, 21003, 5222);
 	f = by_first(&w, FORECAST_CRASH);
 	assert_int_equal(port_of(&w, f.candidate_id), 21003);
-	assert_string_equal(f.text, "most data: 122 B more than the next");
+	assert_string_equal(f.text, "most data: 122 B ahead of the next replica");
 	/* The other has no history in common with less than it has. */
 	assert_int_equal(replica_in(&w, &f, 21002)->offset, 5100);
 	world_end(&w);

@@ -159,7 +159,7 @@ static void cluster_most_data(void **state)
 	info_replica_as(&w, id_at(&w, 7005), "cluster", 7005, HOST, 7001, 700, INFO_UNLINKED);
 	struct forecast f = of_shard(&w);
 	assert_int_equal(port_of(&w, f.candidate_id), 7005);
-	assert_string_equal(f.text, "most data: 200 B more than the next");
+	assert_string_equal(f.text, "most data: 200 B ahead of the next replica");
 	world_end(&w);
 }
 

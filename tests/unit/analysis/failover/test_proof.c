@@ -90,8 +90,8 @@ static void logins_that_were_not_read_are_named(void **state)
 	assert_int_equal(look(&w, 21001).uncompared, UNCOMPARED_MASTERAUTH);
 	apply_replication_login(&w, 21001, "", "");
 	apply_replication_login(&w, 21003, "", "");
-	assert_null(strstr(look(&w, 21001).conditions[CONDITION_WRITES].evidence, "not compared"));
-	assert_null(strstr(look(&w, 21001).text, "not compared"));
+	assert_null(strstr(look(&w, 21001).conditions[CONDITION_WRITES].evidence, "not checked"));
+	assert_null(strstr(look(&w, 21001).text, "not checked"));
 	world_end(&w);
 }
 

@@ -65,7 +65,7 @@ static void a_lasting_problem_is_in_the_log(void **state)
 	char sentence[EVENT_DESCRIPTION_BYTES];
 
 	event_describe(w.m, e, sentence);
-	assert_has(sentence, "ended: 127.0.0.1:");
+	assert_has(sentence, "resolved: 127.0.0.1:");
 	assert_int_equal(count_events(&w, EVENT_PROBLEM, &e), 1);
 	world_end(&w);
 }

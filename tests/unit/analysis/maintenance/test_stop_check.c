@@ -141,7 +141,7 @@ static void replica_is_not_ready_until_sentinels_list_its_run_id(void **state)
 	info_replica_as(&w, id, "standalone", 77, A, 21001, 10, INFO_LINKED);
 	assert_waits(&w, id, REJOIN_WAITS, WAIT_SENTINELS);
 	assert_stop(&w, id_in(&w, C, 21003), STOP_NO,
-		    "10.0.0.2:21002 is not listed as running by Sentinel 10.0.0.1:26001 yet");
+		    "10.0.0.2:21002 is up, but Sentinel 10.0.0.1:26001 does not see it yet");
 	world_end(&w);
 }
 

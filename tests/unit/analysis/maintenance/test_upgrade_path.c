@@ -429,7 +429,7 @@ static void settings_lost_in_restart_are_reported(void **state)
 	assert_string_equal(setting_change_text(&c.items[0], text),
 			    "had the user a,pp before the restart, but not now");
 	assert_string_equal(setting_change_text(&c.items[1], text),
-			    "had another maxmemory before the restart: 11 GB, now no limit");
+			    "changed its maxmemory in the restart, from 11 GB to no limit");
 	assert_has(settings_limit_text(n, text), "no configuration file");
 
 	reply_settings(&w, 21002, NULL, NULL);

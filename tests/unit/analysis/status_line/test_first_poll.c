@@ -272,7 +272,7 @@ static void a_half_open_slot_is_in_the_log(void **state)
 	const struct event_log *log = model_events(w.m);
 
 	event_describe(w.m, event_log_at(log, event_log_count(log) - 1), sentence);
-	assert_has(sentence, "ended: slot 12182 is half-open");
+	assert_has(sentence, "resolved: slot 12182 is half-open");
 	world_end(&w);
 }
 

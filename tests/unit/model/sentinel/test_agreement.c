@@ -219,7 +219,7 @@ static void who_does_not_follow(void **state)
 	}
 	struct agreement a = all(&w);
 	assert_true(a.split_brain && a.masters_differ && !a.passing);
-	assert_has(a.text, "127.0.0.1:21002, but 127.0.0.1:21001 for Sentinel 127.0.0.1:26003");
+	assert_has(a.text, "127.0.0.1:21002, and 127.0.0.1:21001 according to Sentinel 127.0.0.1:26003");
 	assert_int_equal(events_of(&w, EVENT_DISAGREEMENT), 1);
 	world_end(&w);
 }

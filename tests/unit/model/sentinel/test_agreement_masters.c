@@ -19,7 +19,7 @@ static void two_masters_named(void **state)
 	struct agreement a = all(&w);
 	assert_true(a.split_brain && a.masters_differ && !a.agree);
 	assert_int_equal(a.split_since_ms, since_ms);
-	assert_string_equal(a.text, "different masters for 4 s: 127.0.0.1:21001, but 127.0.0.1:21002 for Sentinel "
+	assert_string_equal(a.text, "different masters for 4 s: 127.0.0.1:21001, and 127.0.0.1:21002 according to Sentinel "
 			"127.0.0.1:26003");
 	assert_int_equal(master_port(&w, watched(&w)), 21001);
 	health_group(w.m, watched(&w), w.now, &v);

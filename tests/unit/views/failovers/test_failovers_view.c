@@ -400,7 +400,7 @@ static void test_running(void **state)
 	text = draw_view(v, &c, 40, 120, true);
 	assert_has(line_with(text, "|now"), "7000    1800");
 	assert_has(line_with(text, "|no master"), "0    7000");
-	assert_has(text, "no writable master for 7.0 s, still none");
+	assert_has(text, "no writable master for 7.0 s (ongoing)");
 	free(text);
 	c.now_ms += 1000;
 	v->stale = true;
