@@ -85,7 +85,7 @@ check "+pttl is optional" shows "scan complete.*TTLs need \+pttl"
 equal "the master was not scanned" "$before" "$(scans "$MASTER")"
 
 screen_redoubt 100x30 --timeout 20 "127.0.0.1:$MASTER"
-wait_screen "127.0.0.1:$REPLICA|:$REPLICA"
+wait_screen "2/2 nodes up"
 screen_keys L M
 wait_screen "scan complete"
 fill cache:page:new: 1000 300

@@ -198,10 +198,14 @@ struct estimate census_estimate(const struct census *c, int db, const struct tal
 struct explanation census_explain(const struct census *c)
 {
 	struct explanation e = {.keys.is_exact = true};
+	double tagged_bytes = 0;
 
 	for (const struct database *d = c->databases; d < c->databases + c->database_count; d++) {
 		struct estimate part = census_estimate(c, d->size.db, &d->root->tally);
 
+		if (d->is_slot_order && !d->is_done && part.keys > 0 &&
+		    part.keys < (double)d->size.keys)
+			tagged_bytes += ((double)d->size.keys / part.keys - 1) * part.bytes;
 		e.keys.keys += part.keys;
 		e.keys.bytes += part.bytes;
 		e.keys.is_exact &= part.is_exact;
@@ -211,5 +215,6 @@ struct explanation census_explain(const struct census *c)
 
 	e.index_bytes = min_i64(e.index_bytes, left > 0 ? (int64_t)left : 0);
 	e.unexplained_bytes = left > 0 ? (int64_t)left - e.index_bytes : 0;
+	e.total_bytes = e.keys.bytes + (double)min_i64((int64_t)tagged_bytes, e.unexplained_bytes);
 	return e;
 }

@@ -54,6 +54,8 @@ struct estimate {
 struct explanation {
 	struct estimate keys;
 	int64_t index_bytes, unexplained_bytes;
+	/* What shares refer to: keys.bytes, and a guess for the keys of hash tags that are ahead. */
+	double total_bytes;
 };
 
 struct census *census_new(unsigned slots);

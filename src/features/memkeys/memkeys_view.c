@@ -65,7 +65,7 @@ static void build_rows(struct memory_view *mv)
 	    mv->depth > 0 ? prefix_tree_find(&census->tree, mv->path[mv->depth - 1].prefix_id)
 			  : NULL;
 
-	mv->total_bytes = census_explain(census).keys.bytes;
+	mv->total_bytes = census_explain(census).total_bytes;
 	if (open)
 		prefix_name(open, mv->open_name);
 	/* A repeated scan may not have reached the open prefix yet. */
@@ -153,10 +153,19 @@ static void paint_share(void *owner, size_t row, const struct pane *cell)
 	meter_draw(cell, share_of(mv, mv->rows.items[row].size.bytes), STYLE_BAR);
 }
 
+static int widest_name(const struct memory_view *mv)
+{
+	int width = 0;
+
+	for (size_t i = 0; i < mv->rows.count; i++)
+		widen_to(&width, mv->rows.items[i].name, 0);
+	return width;
+}
+
 static void set_columns(const struct memory_view *mv, struct table_column out[static COLUMNS])
 {
 	static const struct table_column columns[COLUMNS] = {
-	    [NAME] = {"prefix", 24, 72},
+	    [NAME] = {"prefix", 24, 80},
 	    [DB] = {"db", 3, .rank = 1, .right = true},
 	    [BYTES] = {"bytes", 8, .right = true},
 	    [SHARE] = {"share", 6, .right = true},
@@ -228,6 +237,10 @@ static void draw_tables(struct memory_view *mv, const struct pane *p, bool focus
 
 	set_columns(mv, columns);
 	table_layout(&t, &mv->view.list, prefixes.height, prefixes.width);
+	if (t.width[NAME] < min_int(widest_name(mv), columns[NAME].max_width)) {
+		columns[BAR].min_width = 0;
+		table_layout(&t, &mv->view.list, prefixes.height, prefixes.width);
+	}
 	table_draw(&t, &mv->view.list, &prefixes, focused);
 	pane_text(&largest, 0, t.x[NAME], -1, STYLE_DIM,
 		  mv->depth > 0 ? "largest keys of any prefix" : "largest keys");

@@ -37,9 +37,7 @@ int64_t pace_after_batch(struct pace *p, size_t keys, int64_t elapsed_us, bool r
 	/* The server also rests while the replies and the next batch are on their way. */
 	int64_t rest_us = busy_us * (p->is_master ? 3 : 1) - p->round_trip_us;
 
-	/* Listing a key costs about as much as measuring it. */
-	p->key_us[p->batches++ % PACE_SAMPLES] =
-	    2 * (double)busy_us / ((double)keys + (double)p->count);
+	p->key_us[p->batches++ % PACE_SAMPLES] = (double)busy_us / (double)(keys > 0 ? keys : 1);
 	p->count = next_count(p);
 	p->busy_us += ((double)busy_us - p->busy_us) / 8;
 	return clamp(rest_us, replica_lags ? LAGGING_REST_US : 0, REST_MOST_US);

@@ -24,7 +24,7 @@ struct pace {
 
 struct pace pace_start(bool is_master);
 void pace_note_ping(struct pace *p, int64_t elapsed_us);
-/* Call after a batch that measured `keys` keys. Returns the rest before the next one. */
+/* Call after a batch that listed and measured at least `keys` keys. Returns the rest before the next one. */
 int64_t pace_after_batch(struct pace *p, size_t keys, int64_t elapsed_us, bool replica_lags);
 /* True while batches take far longer than they should. */
 bool pace_is_slowed(const struct pace *p);

@@ -40,22 +40,13 @@ static void add_path(const struct prefix *p, struct buf *name)
 		buf_addstr(name, has_siblings(p) || !p->parent->parent ? "<id>" : "*");
 }
 
-static int64_t keys_in_parts(const struct prefix *p)
-{
-	int64_t keys = 0;
-
-	for (const struct prefix *child = p->children; child; child = child->next)
-		keys += child->tally.all.keys;
-	return keys;
-}
-
 /* Returns the length of the separators with which all keys of the prefix continue. */
 static size_t common_separators(const struct prefix *p)
 {
 	const struct prefix *first = p->children;
 	size_t len = key_pattern_separators((struct span){first->text, first->fixed});
 
-	if (keys_in_parts(p) < p->tally.all.keys)
+	if (prefix_keys_in_parts(p) < p->tally.all.keys)
 		return 0;
 	for (const struct prefix *child = first; child; child = child->next)
 		while (len > child->fixed || memcmp(child->text, first->text, len) != 0)
@@ -154,7 +145,7 @@ static void add_row(struct builder *b, const struct prefix *p, const struct part
 	}
 	if (rest.all.keys == 0)
 		return;
-	bool has_parts = rest.all.keys > p->tally.all.keys - keys_in_parts(p);
+	bool has_parts = rest.all.keys > p->tally.all.keys - prefix_keys_in_parts(p);
 	bool has_sample =
 	    rest.ttl_read > 0 && rest.without_ttl >= 0 && rest.without_ttl <= rest.ttl_read;
 	struct prefix_row *row = MEM_APPEND(b->out->items, b->out->count, b->out->cap);

@@ -246,6 +246,15 @@ void prefix_tree_add(struct prefix_tree *t, struct prefix *root, const struct me
 	}
 }
 
+int64_t prefix_keys_in_parts(const struct prefix *p)
+{
+	int64_t keys = 0;
+
+	for (const struct prefix *child = p->children; child; child = child->next)
+		keys += child->tally.all.keys;
+	return keys;
+}
+
 void prefix_tree_note_ttl(struct prefix_tree *t, const struct prefix *root,
 			  const struct measured_key *key)
 {
@@ -253,12 +262,15 @@ void prefix_tree_note_ttl(struct prefix_tree *t, const struct prefix *root,
 	size_t count = key_pattern_split(key->name, segments);
 	uint64_t id = root->id;
 
-	for (size_t i = 0; i < count && key->ttl != TTL_UNREAD; i++) {
-		struct prefix *p = find(t, id = child_id(id, &segments[i]));
+	for (size_t i = 0; i < count; i++)
+		id = child_id(id, &segments[i]);
+	struct prefix *p = find(t, id);
 
-		if (p && p->tally.ttl_read == 0) {
-			p->tally.ttl_read = 1;
-			p->tally.without_ttl = key->ttl == TTL_NONE;
-		}
+	if (!p || key->ttl == TTL_UNREAD ||
+	    (p->tally.ttl_read > 0 && p->tally.all.keys - prefix_keys_in_parts(p) > 1))
+		return;
+	for (; p; p = p->parent) {
+		p->tally.ttl_read++;
+		p->tally.without_ttl += key->ttl == TTL_NONE;
 	}
 }

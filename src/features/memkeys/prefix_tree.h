@@ -59,7 +59,7 @@ struct prefix_tree {
 
 struct prefix *prefix_tree_add_root(struct prefix_tree *t, int db);
 void prefix_tree_add(struct prefix_tree *t, struct prefix *root, const struct measured_key *key);
-/* Gives the TTL of a key that was added to those of its prefixes that have no sample. */
+/* Adds a TTL that was read later, unless similar keys have a sample, which it would distort. */
 void prefix_tree_note_ttl(struct prefix_tree *t, const struct prefix *root,
 			  const struct measured_key *key);
 /* Folds the words that have turned out to be ids. Call after the last key. */
@@ -67,5 +67,7 @@ void prefix_tree_finish(struct prefix_tree *t);
 /* Returns NULL if there is none. The result is valid until the tree changes. */
 const struct prefix *prefix_tree_find(const struct prefix_tree *t, uint64_t id);
 void prefix_tree_free(struct prefix_tree *t);
+/* Returns the number of keys that its children have. */
+int64_t prefix_keys_in_parts(const struct prefix *p);
 
 #endif

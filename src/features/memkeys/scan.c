@@ -16,7 +16,7 @@
 #define TIMEOUT_LEAST_MS 10000 /* a stall should slow the scan down, and not end it */
 #define PINGS            3
 #define MEMORY_EACH_MS   2000
-#define REDRAW_EACH_MS   250
+#define REDRAW_EACH_MS   150
 
 /* A request's tag has its kind, and for a key the index in its batch. */
 enum request { PING, READONLY, KEYSPACE, SELECT, LIST, USAGE, TTL, LARGE_TYPE, LARGE_TTL, KINDS };
@@ -105,7 +105,6 @@ static void stop_on_trouble(struct scan *s)
 {
 	static const char *const reasons[] = {[SOURCE_FAILOVER] = "a failover or switchover began",
 					      [SOURCE_NO_MASTER] = "the master is not known",
-					      [SOURCE_UNREACHABLE] = "the server does not answer",
 					      [SOURCE_UNLINKED] =
 						  "the replica lost its link to the master"};
 	enum source_trouble trouble =
@@ -241,9 +240,11 @@ static void on_rested(struct ev_loop *loop, ev_timer *timer, int events)
 /* The keys are counted during the rest. */
 static void end_batch(struct scan *s, int64_t recv_us)
 {
+	size_t keys = s->measured.count < s->listed.count ? s->measured.count : s->listed.count;
+
 	s->status.replica_lags = scan_source_lags(s->app->model, &s->status.source);
-	int64_t rest_us = pace_after_batch(&s->pace, s->measured.count, recv_us - s->sent_us,
-					   s->status.replica_lags);
+	int64_t rest_us =
+	    pace_after_batch(&s->pace, keys, recv_us - s->sent_us, s->status.replica_lags);
 
 	s->status.is_slowed = pace_is_slowed(&s->pace);
 	count_measured(s);
@@ -286,16 +287,21 @@ static void take_refusal(struct scan *s, enum request kind, const struct reply *
 		stop_for_permission(s, permissions[kind]);
 }
 
+static bool is_redirection(const struct reply *r)
+{
+	return text_starts_with(r->str, "MOVED ") || text_starts_with(r->str, "ASK ") ||
+	       text_starts_with(r->str, "TRYAGAIN ");
+}
+
 static void take_error(struct scan *s, enum request kind, const struct reply *r)
 {
 	enum server_error error = error_classify(r->str, r->len);
 	char text[SENTENCE_BYTES];
 
-	/* The key's slot is moving, and another shard counts it. */
-	if (kind >= USAGE &&
-	    (text_starts_with(r->str, "MOVED ") || text_starts_with(r->str, "ASK ") ||
-	     text_starts_with(r->str, "TRYAGAIN ")))
+	if (kind >= USAGE && is_redirection(r)) {
+		s->status.redirected_keys += kind == USAGE;
 		return;
+	}
 	if (kind == PING) /* a master that cannot save refuses PING, and still reads */
 		return;
 	if (error == ERROR_NOPERM) {

@@ -18,6 +18,7 @@ struct scan_status {
 	enum scan_stage stage;
 	struct scan_source source;
 	int64_t started_ms;
+	int64_t redirected_keys; /* whose slot is moving, or belongs to another shard */
 	bool is_slowed, replica_lags;
 	char reason[SENTENCE_BYTES];       /* for SCAN_STOPPED */
 	char master_error[SENTENCE_BYTES]; /* why the master's memory is unknown; or "" */

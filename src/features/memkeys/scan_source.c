@@ -5,7 +5,6 @@
 #include "analysis/state/server_state.h"
 #include "analysis/state/transition.h"
 #include "model/failover/group_failover.h"
-#include "model/presence.h"
 
 #define LAGGING_FROM_MS 1000
 
@@ -44,11 +43,10 @@ enum source_trouble scan_source_trouble(const struct model *m, const struct scan
 
 	if (!g || !n || !model_node(m, s->master_id))
 		return SOURCE_NO_MASTER;
-	if (group_failover_running(m, g, now_ms) || switchover_in_progress(m, g, now_ms) ||
+	if ((group_failover_running(m, g, now_ms) && !group_failover_awaits_replicas(m, g)) ||
+	    switchover_in_progress(m, g, now_ms) ||
 	    model_node_resolve(m, g->master_id) != s->master_id)
 		return SOURCE_FAILOVER;
-	if (!node_is_connected(n))
-		return SOURCE_UNREACHABLE;
 	if (s->node_id == s->master_id)
 		return server_is_replica(n) ? SOURCE_FAILOVER : SOURCE_FINE;
 	if (node_says_master(n))

@@ -13,7 +13,6 @@ enum source_trouble {
 	SOURCE_FINE,
 	SOURCE_FAILOVER, /* or a switchover; it runs, or has happened */
 	SOURCE_NO_MASTER,
-	SOURCE_UNREACHABLE,
 	SOURCE_UNLINKED, /* the replica no longer follows the master */
 };
 

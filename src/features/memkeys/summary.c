@@ -1,4 +1,5 @@
 /* Words the lines above the table: how far the scan is, and what the master's memory consists of. */
+#include "base/number.h"
 #include "base/text.h"
 #include "features/memkeys/memkeys_private.h"
 #include "views/master_name.h"
@@ -53,7 +54,8 @@ static void describe_progress(const struct memkeys *mk, char out[static SENTENCE
 	else if (s->stage == SCAN_COMPLETE)
 		text_format(out, SENTENCE_BYTES, "scan complete");
 	else if (s->stage == SCAN_RUNNING)
-		text_format(out, SENTENCE_BYTES, "%d %% scanned, estimated", percent);
+		text_format(out, SENTENCE_BYTES, "%s%d %% scanned, estimated",
+			    percent < 1 ? "<" : "", max_int(1, percent));
 	else if (census_explain(census).keys.keys > 0)
 		text_format(out, SENTENCE_BYTES, "stopped at %d %%, estimated: %s", percent,
 			    s->reason);
@@ -68,7 +70,7 @@ static int draw_state(const struct memkeys *mk, const struct view_context *c, co
 {
 	const struct scan_status *s = scan_status(mk->scan);
 	const struct node *n = model_node(c->live_model, s->source.node_id);
-	char text[2 * SENTENCE_BYTES], age[UNITS_BYTES];
+	char text[2 * SENTENCE_BYTES], number[UNITS_BYTES];
 
 	describe_progress(mk, text);
 	if (n)
@@ -76,8 +78,12 @@ static int draw_state(const struct memkeys *mk, const struct view_context *c, co
 			    n->id == s->source.master_id ? "master" : "replica",
 			    node_short_name(c->live_model, n));
 	if (mk->earlier)
-		text_append(text, sizeof(text), "; growth in %s",
-			    units_age(s->started_ms - scan_status(mk->earlier)->started_ms, age));
+		text_append(
+		    text, sizeof(text), "; growth in %s",
+		    units_age(s->started_ms - scan_status(mk->earlier)->started_ms, number));
+	if (s->redirected_keys > 0)
+		text_append(text, sizeof(text), "; left out %s keys whose slots moved",
+			    units_count(s->redirected_keys, number));
 	if (s->lacks_pttl)
 		text_append(text, sizeof(text), "; TTLs need +pttl");
 	if (s->lacks_type)

@@ -88,7 +88,7 @@ static void the_first_row_names_the_cause(void **state)
 	    {"user:%%%%:cart", "user:%%%%:profile", "user:*"},
 	    {"user:&&&&&&:cart", "order:%%", "user:*:cart"},
 	    {"user%%%%%", "ec2:%%", "user<id>"},
-	    {"{%%%%%}:inbox", "{%%%%%}:name", "{*}:inbox"},
+	    {"{%%%%%}:inbox", "{%%%%%}:name", "{<id>}:inbox"},
 	    {"v2:seen:20%%-%%-%%:1%%.%%.%.%", "v1:seen", "v2:seen:*:*"},
 	    {UUID, "config", "<id>"},
 	    {"blob:````````````", "config", "blob:*"},
@@ -124,6 +124,23 @@ static void a_prefix_opens_into_its_parts(void **state)
 	assert_int_equal(rows.count, 2);
 	assert_int_equal(row_named("user:*:cart")->size.bytes, 30000);
 	assert_true(row_named("user:*:profile")->size.is_exact);
+	census_free(c);
+}
+
+static void a_large_key_has_its_ttl_beside_longer_names(void **state)
+{
+	struct census *c = census_of("db0:keys=2,expires=1", 0);
+	const struct measured_key queue = {.name = span_of("celery"), .ttl = TTL_NONE};
+	const struct measured_key result = {
+	    .name = span_of("celery-task-1"), .bytes = 100, .ttl = TTL_SET};
+
+	(void)state;
+	add_name(c, 0, queue.name, 900);
+	census_add_key(c, 0, result.name, result);
+	prefix_tree_note_ttl(&c->tree, c->databases[0].root, &queue);
+	finish(c);
+	assert_true(row_named("celery")->without_ttl == 1);
+	assert_true(row_named("celery-task-1")->without_ttl == 0);
 	census_free(c);
 }
 
@@ -198,7 +215,9 @@ static void a_hash_tag_does_not_distort_the_other_keys(void **state)
 	for (int is_early = 0; is_early < 2; is_early++) {
 		struct census *c = census_of("db0:keys=95536,expires=0", SLOT_COUNT);
 
+		c->memory.used = 12000000;
 		add_first_slots(c, is_early ? 0 : SLOT_COUNT);
+		assert_in_range(census_explain(c).total_bytes, 9000000, 10000000);
 		prefix_rows_build(&rows, c, NULL, NULL);
 		assert_in_range(row_named("order:*")->size.keys, 55000, 76000);
 		if (is_early)
@@ -279,6 +298,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_first_row_names_the_cause),
 	    cmocka_unit_test(a_prefix_opens_into_its_parts),
+	    cmocka_unit_test(a_large_key_has_its_ttl_beside_longer_names),
 	    cmocka_unit_test(the_tree_is_bounded_and_keeps_what_is_large),
 	    cmocka_unit_test(one_huge_key_is_not_multiplied),
 	    cmocka_unit_test(a_hash_tag_does_not_distort_the_other_keys),
