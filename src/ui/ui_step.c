@@ -197,7 +197,7 @@ void ui_open_commands(struct ui *ui, const struct action_context *on)
 {
 	static const enum remedy_id always[] = {REMEDY_FINISH_MIGRATION, REMEDY_RESUME_MIGRATION,
 						REMEDY_SLOWLOG,          REMEDY_CLIENT_LIST,
-						REMEDY_MEMKEYS,          REMEDY_CLUSTER_CHECK};
+						REMEDY_BIGKEYS,          REMEDY_CLUSTER_CHECK};
 	const struct problem about = {.kind = on->aim.cause,
 				      .deployment_id = on->deployment_id,
 				      .group_id = on->group_id,

@@ -72,7 +72,7 @@ SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      "raise maxmemory[{in full} ({memory facts})]", MEMORY_CAUSES, .load = LOAD_SURVIVES_FAILOVER,
      .cause = "eviction",
      .detail = "full memory: {node} evicts {rate} keys/s, and is {count} % busy",
-     .evidence = EVIDENCE_MEMORY, .remedies = {REMEDY_SET_MAXMEMORY, REMEDY_MEMKEYS})
+     .evidence = EVIDENCE_MEMORY, .remedies = {REMEDY_MEMKEYS, REMEDY_SET_MAXMEMORY})
 SLOW(EXPIRY, "expiry", "{rate} keys expire each second", "{rate} keys expire each second on {node}",
      "{rate} keys/s expire on {node}", NULL, .load = LOAD_SURVIVES_FAILOVER, .cause = "expiry",
      .detail = "expiry: {rate} keys expire each second, and {node} is {count} % busy",
