@@ -166,6 +166,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/maintenance/fault_domains.c src/analysis/maintenance/fault_domains.h \
 	src/analysis/maintenance/host.c src/analysis/maintenance/host.h \
 	src/analysis/maintenance/host_private.h \
+	src/analysis/maintenance/planned_stop.c src/analysis/maintenance/planned_stop.h \
 	src/analysis/maintenance/host_switchovers.c \
 	src/analysis/maintenance/nearby.c src/analysis/maintenance/nearby.h \
 	src/analysis/maintenance/node_settings_compare.c src/analysis/maintenance/node_settings_compare.h \

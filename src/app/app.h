@@ -29,6 +29,7 @@ struct peer_poller;
 struct history_loader;
 struct ack_store;
 struct family_store;
+struct planned_stops;
 struct role_store;
 struct history_store;
 struct prober;
@@ -106,6 +107,7 @@ struct app {
 	struct target_fallback *fallback; /* NULL in a replay or a demo */
 	int64_t sentinel_due_ms;          /* net/default_target.h: when port 6379 should have led to one; 0: not awaited */
 	struct family_store *family_store; /* NULL: relations are not remembered */
+	struct planned_stops *planned_stops;
 	struct role_store *role_store; /* NULL: unsaved roles are not shared */
 	char unsaved_newcomer[ID_BYTES]; /* run id of a new replica that is no node yet; or "" */
 	struct drain *drain;           /* the last host that was emptied, or is being; NULL none */

@@ -10,6 +10,7 @@
 #include "app/action/app_advice.h"
 #include "app/action/detached_demotions.h"
 #include "app/action/role_store.h"
+#include "app/maintenance/planned_stops.h"
 #include "app/history/family_store.h"
 #include "app/alert/ack_store.h"
 #include "app/app.h"
@@ -174,6 +175,7 @@ static void tick_world(struct app *app)
 	role_store_tick(app->role_store);
 	family_store_tick(app->family_store);
 	app_rolls_tick(app);
+	planned_stops_tick(app->planned_stops);
 	write_store_tick(app->write_store);
 	give_back_tick(app);
 	control_socket_tick(app->control_socket);
@@ -376,6 +378,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	app->name_lookups = name_lookups_new(app);
 	app->journals = journal_scan_new(app);
 	app->role_store = role_store_new(app);
+	app->planned_stops = planned_stops_new(app);
 	app->family_store = family_store_new(app);
 	if (o->mode == RUN_SCREEN && !app->demo)
 		app->detached_demotions = detached_demotions_new(app->loop);
@@ -420,6 +423,8 @@ static void app_stop(struct app *app)
 	ack_store_free(app->ack_store);
 	role_store_free(app->role_store);
 	app->role_store = NULL;
+	planned_stops_free(app->planned_stops);
+	app->planned_stops = NULL;
 	family_store_free(app->family_store);
 	app->family_store = NULL;
 	app_rolls_free(app);

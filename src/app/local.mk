@@ -101,6 +101,7 @@ libapp_a_SOURCES += \
 	src/app/maintenance/drain_plan.c \
 	src/app/maintenance/drain_private.h \
 	src/app/maintenance/gate_nodes.c src/app/maintenance/gate_nodes.h \
+	src/app/maintenance/planned_stops.c src/app/maintenance/planned_stops.h \
 	src/app/maintenance/roll_file.c src/app/maintenance/roll_file.h \
 	src/app/maintenance/roll_record.c src/app/maintenance/roll_record.h \
 	src/app/maintenance/roll_session.c src/app/maintenance/roll_session.h

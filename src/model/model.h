@@ -274,6 +274,14 @@ struct stale_replica {
 
 enum restart_cause { RESTART_UNKNOWN, RESTART_LOADING, RESTART_DISK };
 
+/* See analysis/maintenance/planned_stop.h. */
+enum planned_reason { PLANNED_NONE, PLANNED_DRAIN, PLANNED_ROLL };
+struct planned_stop {
+	int64_t wall_ms; /* when it was planned */
+	enum planned_reason reason;
+	char by[36];     /* the operator's user name */
+};
+
 struct node {
 	uint32_t id;
 	uint32_t deployment_id;
@@ -391,6 +399,7 @@ struct node {
 	struct node_surges surges;
 	struct node_pressure pressure;
 	struct node_rates rates;
+	struct planned_stop planned_stop;
 	struct load *load;            /* a master's: model/load/load.h; owned, else NULL */
 	struct load_past *load_past;  /* a master's, and of one that was: model/load/load_history.h; owned, else NULL */
 	struct node_settings *settings; /* model/node_settings.h; owned; NULL before the first reply */

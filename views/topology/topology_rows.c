@@ -319,6 +319,8 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	if (lead->kind == PROBLEM_PERMISSION_LACKS && n->refused_error != ERROR_NOPERM &&
 	    !row->state[0])
 		row->refused = n->refused;
+	if (lead->is_planned)
+		say(row, lead->health, n->planned_stop.reason == PLANNED_ROLL ? "restarting" : "drained");
 	row->is_resyncing = lead->kind == PROBLEM_RESYNC_RUNS;
 	if (resync && lead->kind == PROBLEM_CUT_OFF) {
 		say_problem(row, c, lead, "{sync}");

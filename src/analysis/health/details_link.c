@@ -102,7 +102,7 @@ static void never_answered(const struct detail *d)
 
 static void down_or_lost(const struct detail *d)
 {
-	if (d->p->is_progress)
+	if (d->p->is_progress && !d->p->is_planned)
 		WRITE(d, "reconnecting");
 	else if (node_connect_fails(d->n) && access_lacks_witness(d->m, d->n))
 		WRITE(d, "no answer for");

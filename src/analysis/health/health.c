@@ -14,6 +14,7 @@
 #include "analysis/load/hot_shard.h"
 #include "analysis/health/problem_format.h"
 #include "analysis/load/slow.h"
+#include "analysis/maintenance/planned_stop.h"
 #include "model/contact.h"
 #include "model/connect_probe.h"
 #include "model/store.h"
@@ -190,12 +191,25 @@ static void find_old_master(const struct model *m, const struct node *n, struct 
 		}
 }
 
+/* Turns the warnings from `first` on into progress, if they are about a server that was meant to stop. */
+static void expect_planned_stop(const struct model *m, const struct node *n, struct problems *list, size_t first)
+{
+	for (size_t i = first; i < list->count && node_is_down_as_planned(m, n); i++) {
+		struct problem *p = &list->items[i];
+		if (p->health != HEALTH_WARNING || p->is_access || p->node_id != n->id)
+			continue;
+		p->expected = expect_planned_return(m, n);
+		p->is_progress = p->is_planned = true;
+	}
+}
+
 void problems_of_node(const struct model *m, const struct node *n, int64_t now_ms, struct problems *list)
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	const struct node *other = model_node(m, n->leads_to);
 	bool is_master = node_is_master_of(m, n, g);
+	size_t first = list->count;
 	list->deployment_id = n->deployment_id;
 	list->group_id = n->group_id;
 	if (contact_is_lost(d) && (d->contact.back_ms == 0 || !node_answers(n))) {
@@ -233,6 +247,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 		find_resync_risk(m, n, now_ms, list);
 	if (g == NULL && !n->is_sentinel)
 		find_old_master(m, n, list);
+	expect_planned_stop(m, n, list, first);
 }
 
 /* Returns the leading problem, and frees the list. */
@@ -279,7 +294,8 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 		problems_of_node(m, n, now_ms, &of_node);
 		for (size_t k = 0; k < of_node.count; k++) {
 			worst = health_worse(worst, of_node.items[k].is_access ? HEALTH_OK : of_node.items[k].health);
-			expected = expectation_later(expected, of_node.items[k].expected);
+			if (!of_node.items[k].is_planned) /* the master is without a replica all the same */
+				expected = expectation_later(expected, of_node.items[k].expected);
 			if (of_node.items[k].health != HEALTH_OK)
 				problem_add_copy(list, &of_node.items[k]);
 		}

@@ -100,6 +100,7 @@ struct problem {
 	enum health health;
 	enum ready ready;
 	bool is_progress; /* the servers are about to end it by themselves: problem_expect */
+	bool is_planned;  /* that progress is a stop for maintenance: planned_stop.h */
 	bool is_access;   /* a limit of redoubt's access, not a fault: reach/access.h */
 	bool is_master_unresponsive; /* clients may have no master */
 	/*

@@ -1,6 +1,7 @@
 /* Applies the plan lines of a rolling restart (roll_goal.h) to the model, and logs the changes. */
 #include <string.h>
 
+#include "analysis/maintenance/planned_stop.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/maintenance/roll_goal.h"
@@ -139,6 +140,8 @@ void roll_observe(struct model *m, const struct observation *obs)
 	const struct node *n = is_line || saves_role(obs) ? model_node(m, obs->node_id) : NULL;
 	struct deployment *d = n ? deployment_get(m, n->deployment_id) : NULL;
 
+	if (d && is_line && planned_stop_apply(m, n->id, obs->u.local->roll.line))
+		return;
 	if (d && is_line)
 		apply_line(m, d, obs->u.local);
 	else if (d && d->roll)

@@ -7,6 +7,7 @@
 #include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
 #include "analysis/lost_writes/keepable.h"
+#include "analysis/maintenance/planned_stop.h"
 #include "analysis/maintenance/spare_replicas.h"
 #include "analysis/reach/cause.h"
 #include "analysis/membership/membership.h"
@@ -307,6 +308,17 @@ static void plan_load(struct chain c, const struct node *n)
 	add_wait(&c, STEP_AWAIT_LOAD, n);
 }
 
+/* In an outage, or with data that the master lacks, the server is needed before its maintenance ends. */
+static bool may_stay_down(const struct chain *c, const struct node *n)
+{
+	if (!node_is_down_as_planned(c->p->m, n))
+		return false;
+	for (size_t i = 0; i < c->p->problems.count; i++)
+		if (c->p->problems.items[i].health == HEALTH_CRITICAL)
+			return false;
+	return n->is_sentinel || !c->future || loss_of(c, n, c->future) != OVERWRITE_BETTER;
+}
+
 void plan_rejoin(struct chain c, const struct node *n)
 {
 	const struct node *master = c.future;
@@ -314,6 +326,8 @@ void plan_rejoin(struct chain c, const struct node *n)
 
 	if (!planner_claim(c.p, n) || (node_presence(n) == PRESENCE_UNASKED &&
 				       endpoint_is_set(&n->addr) && standing == STANDING_SILENT))
+		return;
+	if (standing != STANDING_GONE && may_stay_down(&c, n))
 		return;
 	if (standing == STANDING_GONE || membership_is_ending(c.p->m, n) ||
 	    ((obsolete_of(c.p->m, n) != OBSOLETE_NO || redundancy_is_surplus(c.p->m, n)) &&

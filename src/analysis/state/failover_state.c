@@ -95,7 +95,7 @@ static bool ends_in_seconds(const struct model *m, const struct problem *p)
 {
 	const struct node *n = model_node(m, p->node_id);
 
-	return p->is_progress && !node_is_busy(m, n) && !problem_is_demotion(p) &&
+	return p->is_progress && !p->is_planned && !node_is_busy(m, n) && !problem_is_demotion(p) &&
 	       !server_returns_to_cluster(m, n);
 }
 

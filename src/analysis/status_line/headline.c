@@ -163,6 +163,8 @@ static bool report_news(struct headline_ctx *t)
 {
 	if (t->is_alert)
 		return headline_change_running(t);
+	if (headline_planned_stop(t))
+		return true;
 	if (has_further_failure(t))
 		return false;
 	return headline_news(t) || headline_progress(t);
@@ -292,6 +294,7 @@ static void build(struct headline_ctx *t, const struct verdict *v)
 	headline_choose_cause(t);
 	choose_step(t, v);
 	headline_word(t);
+	headline_note_planned_stop(t);
 }
 
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,

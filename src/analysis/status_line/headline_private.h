@@ -80,6 +80,7 @@ struct headline_ctx {
 	enum headline_subject subject;
 	const struct group *unprotected; /* has no automatic failover, which the line omits */
 	bool has_more_unprotected;
+	bool states_planned_stop;
 	const struct node *noted_node; /* the server whose activity is the note */
 };
 
@@ -145,6 +146,10 @@ void headline_advise_acknowledging(const struct headline_ctx *t);
 /* --- headline_progress.c --- */
 /* The only warning is about a server that is catching up. */
 bool headline_progress(struct headline_ctx *t);
+/* The only warning is about servers that are down as planned. */
+bool headline_planned_stop(struct headline_ctx *t);
+/* Beside another statement, uses a free second row to say why those servers get no step. */
+void headline_note_planned_stop(const struct headline_ctx *t);
 /* Returns a server that is catching up or joining while nothing else is wrong; or NULL. */
 const struct node *headline_active_node(const struct headline_ctx *t);
 /* Returns the template for what that server is doing. */

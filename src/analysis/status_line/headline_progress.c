@@ -1,5 +1,9 @@
-/* Statements about a server that loads, resyncs or rejoins without the operator's help. */
+/* Statements about a server that loads, resyncs or rejoins without the operator's help, or is down as planned. */
 #include "analysis/status_line/headline_private.h"
+
+#include "analysis/maintenance/host.h"
+#include "analysis/maintenance/planned_stop.h"
+#include "base/number.h"
 
 /* Returns the server whose progress is the verdict, or else one that is joining; or NULL. */
 static const struct node *node_in_progress(const struct headline_ctx *t)
@@ -88,4 +92,72 @@ bool headline_progress(struct headline_ctx *t)
 	t->about.group_id = n->group_id;
 	headline_expand(t, &t->about, headline_activity(t, n), t->detail);
 	return headline_choose(t, LINE_PROGRESS);
+}
+
+/* --- planned stops ---------------------------------------------------------------------------- */
+
+static const struct node *find_planned_stop(const struct headline_ctx *t)
+{
+	FOR_EACH_NODE(n, t->m, t->d->id)
+		if (node_is_down_as_planned(t->m, n))
+			return n;
+	return NULL;
+}
+
+/* Writes "2 servers on redis-a are down: anna drained the host 3 min ago". */
+static void describe_planned_stop(const struct headline_ctx *t, const struct node *n,
+				  char out[static SENTENCE_BYTES])
+{
+	const struct planned_stop *stop = &n->planned_stop;
+	size_t here = 0, elsewhere = 0;
+	char age[UNITS_BYTES];
+
+	FOR_EACH_NODE(other, t->m, t->d->id)
+		if (node_is_down_as_planned(t->m, other))
+			++*(nodes_share_host(n, other) ? &here : &elsewhere);
+	if (here > 1)
+		text_format(out, SENTENCE_BYTES, "%zu servers on %s are down", here,
+			    node_short_host(t->m, n));
+	else
+		headline_expand(t, &(struct problem){.deployment_id = t->d->id, .node_id = n->id},
+				"{node} is down", out);
+	units_age(max_i64(model_wall_ms(t->m, t->now_ms) - stop->wall_ms, 0), age);
+	if (stop->reason == PLANNED_ROLL)
+		text_append(out, SENTENCE_BYTES, " for the rolling restart by %s", stop->by);
+	else
+		text_append(out, SENTENCE_BYTES, ": %s drained the host %s ago", stop->by, age);
+	if (elsewhere > 0)
+		text_append(out, SENTENCE_BYTES, "; %zu more %s down as planned", elsewhere,
+			    elsewhere == 1 ? "is" : "are");
+}
+
+bool headline_planned_stop(struct headline_ctx *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+
+	if (!lead->is_planned || t->all.busy ||
+	    deployment_unprotected(t->m, t->d, &t->all, t->verdict, t->now_ms).first)
+		return false;
+	describe_planned_stop(t, model_node(t->m, lead->node_id), t->detail);
+	headline_choose(t, LINE_PROGRESS);
+	t->line.counts_servers = true;
+	t->line.note = "no action is needed; redoubt waits up to an hour for the restart";
+	t->line.note_brief = "no action is needed";
+	t->states_planned_stop = true;
+	return true;
+}
+
+void headline_note_planned_stop(const struct headline_ctx *t)
+{
+	struct headline *h = t->h;
+	bool has_room = !h->todo[0] && (!h->note[0] || t->verdict->lead.is_planned);
+
+	if (t->is_alert || t->states_planned_stop || h->health != HEALTH_WARNING || !has_room)
+		return;
+	const struct node *n = find_planned_stop(t);
+
+	if (!n)
+		return;
+	describe_planned_stop(t, n, h->note);
+	PUT(h->note_brief, "the stop was planned by %s", n->planned_stop.by);
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "analysis/endpoint/describe.h"
+#include "app/maintenance/planned_stops.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -212,6 +213,9 @@ static int print_result(struct run *r, const struct drain *d)
 		    (v->reasons[i].answer == STOP_YES &&
 		     (d->done == 0 || v->reasons[i].kind == STOP_MODULE)))
 			run_print(r, RUN_WARNING, 0, v->reasons[i].text);
+	/* The script is about to stop the host, although the drain had nothing to move. */
+	if (d->count == 0 && status_of(r, d) == 0)
+		planned_stops_set_host(r->app->planned_stops, d->host, true);
 	return run_end(r, status_of(r, d), 0, text);
 }
 

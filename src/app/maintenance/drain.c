@@ -24,6 +24,7 @@
 #include "app/cli/run.h"
 #include "app/cli/run_gate.h"
 #include "app/maintenance/drain_private.h"
+#include "app/maintenance/planned_stops.h"
 #include "analysis/endpoint/describe.h"
 #include "analysis/maintenance/staleness.h"
 #include "model/presence.h"
@@ -304,6 +305,8 @@ static void finish_drain(struct app *app, struct drain *d, enum drain_state stat
 		    : state == DRAIN_STOPPED ? ", then stopped"
 					     : "");
 	d->changed_ms = clock_mono_ms();
+	planned_stops_set_host(app->planned_stops, d->host,
+			       !d->is_return && state == DRAIN_DONE && d->done == d->count);
 	drain_check_host_now(app);
 	app_notice(app, d->done == d->count && !is_partial ? HEALTH_OK : HEALTH_WARNING, "%s",
 		   d->outcome);

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "app/cli/run_gate.h"
+#include "app/maintenance/planned_stops.h"
 #include "app/maintenance/roll_file.h"
 #include "analysis/maintenance/roll_peers.h"
 #include "app/maintenance/roll_record.h"
@@ -140,6 +141,7 @@ static void record_progress(struct app *app, struct roll_session *session, bool 
 
 	roll_record_facts(plan, session->watched_ms, is_start, &lines);
 	request_node_lists(app, plan);
+	planned_stops_follow_roll(app->planned_stops, d, plan);
 	roll_plan_free(plan);
 	apply_and_save(app, session, buf_str(&lines));
 	buf_free(&lines);
@@ -354,6 +356,7 @@ bool app_roll_end(struct app *app, uint32_t deployment_id)
 		return false;
 	session = session ? session : open_session(app, d);
 	had_plan = d->roll;
+	planned_stops_follow_roll(app->planned_stops, d, NULL);
 	apply_to_model(app, session, ROLL_LINE_END, true);
 	if (session->is_saved)
 		roll_file_remove(session->file);

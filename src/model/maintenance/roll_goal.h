@@ -16,6 +16,7 @@
  *   over WHEN                          the plan was completed
  *   others WORDS                       other redoubt processes with a plan; not in the file
  *   end                                the plan was removed; not in the file
+ *   stop WHEN REASON BY                see planned_stop.h; needs no plan, and is not in the file
  *
  * Times are ms since 1970, and "-" stands for an empty word.
  */

@@ -1,5 +1,10 @@
 /* --drain, and the dashboard's :drain and :home. */
+#include "analysis/maintenance/planned_stop.h"
+#include "analysis/plan/plan.h"
+#include "analysis/status_line/headline.h"
 #include "app/maintenance/drain.h"
+#include "app/maintenance/roll_session.h"
+#include "base/clock.h"
 #include "tests/unit/helpers/outage_seams.h"
 
 #define DRAIN "--drain 10.0.0.1 --yes"
@@ -306,6 +311,164 @@ static void the_planned_replica_may_migrate_to_another_shard(void **state)
 	rig_end(NULL);
 }
 
+/* --- planned stops ---------------------------------------------------------------------------- */
+
+static void next_with_history(enum deployment_kind kind, const char *heading)
+{
+	next(kind, heading);
+	rig.keeps_history = true;
+}
+
+static struct headline status_line(const struct rig_process *p)
+{
+	const struct model *m = p->app->model;
+	const struct deployment *d = model_deployment(m, rig_node(p, OTHER)->deployment_id);
+	struct verdict v;
+	struct headline h;
+
+	health_deployment(m, d, app_now_ms(p->app), &v);
+	headline_of_screen(m, d, &v, NULL, app_now_ms(p->app), &h);
+	rig_note("%s | %s | %s | %s", h.state, h.text, h.note, h.todo);
+	return h;
+}
+
+static bool has_step_for(const struct rig_process *p, int server)
+{
+	const struct model *m = p->app->model;
+	const struct node *n = rig_node(p, server);
+	const struct recovery_plan *plan =
+	    recovery_plan_of(m, model_deployment(m, n->deployment_id), app_now_ms(p->app));
+
+	for (const struct plan_step *step = plan->steps; step < plan->steps + plan->step_count;
+	     step++)
+		for (size_t i = 0; i < step->server_count; i++)
+			if (step->servers[i].node_id == n->id)
+				return true;
+	return false;
+}
+
+static void assert_no_order(const struct rig_process *p)
+{
+	const struct headline h = status_line(p);
+
+	assert_int_equal(h.health, HEALTH_WARNING);
+	assert_string_equal(h.todo, "");
+	assert_true(strstr(h.text, "anna drained") || strstr(h.note, "anna drained"));
+	assert_true(node_is_down_as_planned(p->app->model, rig_node(p, OLD)));
+	assert_false(has_step_for(p, OLD));
+}
+
+static void stop_first_host(void)
+{
+	outage_stop(&rig.o, OLD);
+	if (rig.o.kind == KIND_SENTINEL)
+		outage_stop(&rig.o, VOTER);
+	rig_pass(8000);
+}
+
+static void a_drained_host_may_stop_once(void **state)
+{
+	(void)state;
+	FOR_EACH_RIG_KIND(kind)
+	{
+		next_with_history(kind, "a script drains beside a dashboard");
+		struct rig_process *p = rig_dashboard("");
+
+		assert_int_equal(rig_run(DRAIN), 0);
+		rig_pass(3000);
+		stop_first_host();
+		assert_no_order(p);
+		struct rig_process *late = rig_dashboard("");
+
+		rig_pass(3000);
+		if (kind != KIND_REPLICATION) /* there, nobody lists a stopped replica */
+			assert_no_order(late);
+		rig_signal(late, SIGKILL);
+		assert_int_equal(rig_run("--once"), kind == KIND_REPLICATION ? 0 : 1);
+		outage_start(&rig.o, OLD, AS_CONFIGURED);
+		rig_pass(4000);
+		rig_note("10.0.0.1:7001 was back, and crashes");
+		outage_fail(&rig.o, OLD, IS_STOPPED);
+		rig_pass(4000);
+		status_line(p);
+		assert_true(has_step_for(p, OLD));
+		assert_int_equal(rig_node(p, OLD)->planned_stop.reason, PLANNED_NONE);
+	}
+	rig_end(NULL);
+}
+
+static void other_faults_beside_a_drained_host_keep_their_steps(void **state)
+{
+	(void)state;
+	FOR_EACH_RIG_KIND(kind)
+	{
+		next_with_history(kind, "the other replica crashes, and then the master");
+		struct rig_process *p = rig_dashboard("");
+
+		assert_int_equal(rig_run(DRAIN), 0);
+		rig_pass(3000);
+		stop_first_host();
+		int master = rig.o.master, replica = master == NEW ? OTHER : NEW;
+
+		outage_fail(&rig.o, replica, IS_STOPPED);
+		rig_pass(8000);
+		assert_true(has_step_for(p, replica));
+		assert_false(has_step_for(p, OLD));
+		assert_string_not_equal(status_line(p).todo, "");
+		outage_fail(&rig.o, master, IS_STOPPED);
+		rig_pass(20000);
+		assert_true(has_step_for(p, OLD));
+	}
+	rig_end(NULL);
+}
+
+static void a_stored_plan_lasts_an_hour(void **state)
+{
+	char text[200];
+
+	(void)state;
+	next_with_history(KIND_REPLICATION, "a replica was drained almost an hour ago");
+	rig.servers[OLD].info = "uptime_in_seconds:9000\r\n";
+	struct rig_process *p = rig_dashboard("");
+
+	assert_int_equal(rig_run(DRAIN), 0);
+	rig_pass(10000);
+	stop_first_host();
+	snprintf(text, sizeof(text),
+		 "redoubt planned stops 1\nstop 1x drain\nstop %lld drain anna 10.0.0.1:7001\n",
+		 (long long)(clock_wall_ms() - PLANNED_STOP_MS + 10000));
+	rig_write_file("redoubt/planned-stops", text);
+	rig_pass(3000);
+	assert_no_order(p);
+	rig_pass(8000);
+	assert_true(has_step_for(p, OLD));
+	rig_end(NULL);
+}
+
+static void a_roll_expects_only_its_next_step_to_stop(void **state)
+{
+	(void)state;
+	next_with_history(KIND_REPLICATION, "both replicas stop");
+	struct rig_process *p = rig_dashboard("");
+	struct buf err = BUF_INIT;
+
+	rig_pass(3000);
+	assert_true(app_roll_begin(p->app, rig_node(p, OLD)->deployment_id,
+				   &(struct roll_request){0}, &err));
+	rig_pass(3000);
+	int due = rig_node(p, NEW)->planned_stop.reason == PLANNED_ROLL ? NEW : OTHER;
+	int waiting = due == NEW ? OTHER : NEW;
+
+	outage_stop(&rig.o, due);
+	rig_pass(4000);
+	assert_string_equal(status_line(p).todo, "");
+	outage_stop(&rig.o, waiting);
+	rig_pass(4000);
+	assert_false(has_step_for(p, due));
+	assert_true(has_step_for(p, waiting));
+	rig_end(NULL);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -317,6 +480,10 @@ int main(void)
 	    RIG_TEST(a_drain_waits_for_a_save_and_for_the_endpoint),
 	    RIG_TEST(each_switchover_starts_from_a_current_poll),
 	    RIG_TEST(the_planned_replica_may_migrate_to_another_shard),
+	    RIG_TEST(a_drained_host_may_stop_once),
+	    RIG_TEST(other_faults_beside_a_drained_host_keep_their_steps),
+	    RIG_TEST(a_stored_plan_lasts_an_hour),
+	    RIG_TEST(a_roll_expects_only_its_next_step_to_stop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
