@@ -284,7 +284,10 @@ static void fill_row(struct command_row *row, const struct load *l, const struct
 					c->calls > 0 ? (double)c->us / 1000 / (double)c->calls : 0};
 	memcpy(row->name, c->name, sizeof(row->name));
 	slow_calls_find_source(slow_calls_of(l, ASK_SLOW_LOG), c->name, from_ms, &source);
+	/* The slow log is read less often, and may lack the longest call. That took at least the average. */
 	row->longest_us = source.longest;
+	if (source.longest > 0 && c->calls > 0 && c->us / c->calls > source.longest)
+		row->longest_us = c->us / c->calls;
 	if (source.client)
 		slow_call_client(source.client, row->client);
 	else if (source.clients > 1)

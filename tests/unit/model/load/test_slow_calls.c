@@ -328,6 +328,21 @@ static void new_slowness_cause_replaces_old_cause(void **state)
 	world_end(&s.w);
 }
 
+static void longest_call_is_not_below_the_average(void **state)
+{
+	struct stage s = stage_new();
+	struct second partly_logged = report;
+	struct command_table t;
+
+	(void)state;
+	partly_logged.logged_ms = 494;
+	run(&s, &partly_logged, 40);
+	slow_commands_of(node_at(&s.w, MASTER), s.w.now, &t);
+	assert_int_equal((int)t.rows[0].each_ms, 620);
+	assert_int_equal(t.rows[0].longest_us, 620000);
+	world_end(&s.w);
+}
+
 static void command_table_and_history_show_slow_command(void **state)
 {
 	struct stage s = stage_new();
@@ -562,6 +577,7 @@ int main(void)
 	    cmocka_unit_test(script_is_no_suspect_once_it_would_have_caused_busy),
 	    cmocka_unit_test(causes_are_sorted_by_share_of_time),
 	    cmocka_unit_test(new_slowness_cause_replaces_old_cause),
+	    cmocka_unit_test(longest_call_is_not_below_the_average),
 	    cmocka_unit_test(command_table_and_history_show_slow_command),
 	    cmocka_unit_test(a_network_that_becomes_slow_is_a_warning),
 	    cmocka_unit_test(overloaded_host_is_not_reported_as_slow_network),
