@@ -287,13 +287,15 @@ static void add_slots(struct node_facts *f, const struct node *n)
 			  n->member->open[i].importing ? "from" : "to", n->member->open[i].peer);
 }
 
-/* What its master's INFO lists of it. */
+/* What its master's INFO lists of it. After a promotion, that may be the last word of a dead master. */
 static void add_masters_word(struct node_facts *f, const struct view_context *c,
 			     const struct node *n)
 {
 	const struct node *master = n->listed_by ? model_node(c->model, n->listed_by) : NULL;
 	char by[ENDPOINT_TEXT_BYTES], old[FACTS_AGO_BYTES];
 
+	if (f->role == ROLE_MASTER || (n->upstream_id != 0 && master != model_node(c->model, n->upstream_id)))
+		return;
 	for (size_t i = 0; master && i < master->info.replica_count; i++) {
 		const struct info_replica *r = &master->info.replicas[i];
 
