@@ -176,12 +176,19 @@ int64_t totals_last_cell(const struct view_context *c)
 }
 
 /* With two polls in each cell, an empty cell is a gap. With fewer, a value holds for a while. */
+static void read_node_before(const struct view_context *c, const struct node *n, enum series_id id,
+			     int later_cells, float *values, int count)
+{
+	int64_t hold_ms = 2 * c->interval_ms - SERIES_STEP_MS;
+	int64_t end_ms = c->now_ms - (int64_t)(1 + later_cells) * SERIES_STEP_MS;
+
+	series_read(n->series, id, end_ms, hold_ms, 1, values, (size_t)count);
+}
+
 void totals_read_node(const struct view_context *c, const struct node *n, enum series_id id,
 		      float *values, int count)
 {
-	int64_t hold_ms = 2 * c->interval_ms - SERIES_STEP_MS;
-
-	series_read(n->series, id, c->now_ms - SERIES_STEP_MS, hold_ms, 1, values, (size_t)count);
+	read_node_before(c, n, id, 0, values, count);
 }
 
 struct reading {
@@ -228,7 +235,7 @@ static void add_series(const struct reading *r, const struct node *n, enum total
 
 	if (r->is_traffic_only && line != TOTAL_OPS)
 		return;
-	totals_read_node(r->c, n, lines[line].id, values, r->count);
+	read_node_before(r->c, n, lines[line].id, r->count - end, values + from, end - from);
 	for (int i = from; i < end; i++) {
 		float *total = &r->cells[i].values[line], value = values[i] * (float)factor;
 

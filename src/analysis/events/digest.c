@@ -2,6 +2,7 @@
 
 #include "analysis/health/health.h"
 #include "analysis/health/peer_report.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "analysis/reach/access.h"
 
@@ -126,6 +127,9 @@ struct choice {
 	uint32_t deployment_id;
 	struct entry entries[RECENT_MAX]; /* newest first */
 	size_t count, rows_left;
+	const struct failover_record
+	    *failovers[FAILOVERS_MAX]; /* of the entries' time, newest first */
+	size_t failover_count;
 };
 
 static bool is_bookkeeping(const struct event *e)
@@ -197,14 +201,11 @@ static bool is_failure(const struct failover_record *f, const struct event *e)
 	       (e->kind == EVENT_LINK_LOST && f->kind == KIND_REPLICATION);
 }
 
-static bool is_step_of(const struct failover_record *f, const struct event *e)
+static bool concerns(const struct failover_record *f, const struct event *e)
 {
 	bool is_of_old_master = e->node_id == f->old_master_id;
 
-	if (e->deployment_id != f->deployment_id ||
-	    (f->over && e->mono_ms > f->over_ms + AFTERMATH_MS))
-		return false;
-	if (e->mono_ms < failover_begin_ms(f) - POLL_LAG_MS)
+	if (e->deployment_id != f->deployment_id)
 		return false;
 	if (reports_down(e))
 		return is_of_old_master;
@@ -216,35 +217,55 @@ static bool is_step_of(const struct failover_record *f, const struct event *e)
 					      e->kind == EVENT_FAILOVER_END || is_promotion(f, e));
 }
 
-/* A failover that ended without a promotion has no outcome that could stand for its events. */
-static const struct failover_record *failover_of(const struct model *m, const struct event *e)
+static bool is_over_at(const struct failover_record *f, int64_t at_ms)
 {
-	for (size_t i = model_failover_count(m); i-- > 0;) {
-		const struct failover_record *f = model_failover_at(m, i);
+	return f->over && at_ms > f->over_ms + AFTERMATH_MS;
+}
 
-		if (is_step_of(f, e) && (!f->over || failover_replaced_ms(f) != 0) &&
-		    !failover_lost_race(m, f))
+/* A failover that ended without a promotion has no outcome that could stand for its events. */
+static void collect_failovers(struct choice *c)
+{
+	int64_t oldest_ms = INT64_MAX;
+
+	for (size_t i = 0; i < c->count; i++)
+		oldest_ms = min_i64(oldest_ms, c->entries[i].event->mono_ms);
+	for (size_t i = model_failover_count(c->m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(c->m, i);
+
+		if (!is_over_at(f, oldest_ms) && (!f->over || failover_replaced_ms(f) != 0) &&
+		    !failover_lost_race(c->m, f))
+			c->failovers[c->failover_count++] = f;
+	}
+}
+
+static const struct failover_record *failover_of(const struct choice *c, const struct event *e)
+{
+	for (size_t i = 0; i < c->failover_count; i++) {
+		const struct failover_record *f = c->failovers[i];
+
+		if (!is_over_at(f, e->mono_ms) && concerns(f, e) &&
+		    e->mono_ms >= failover_begin_ms(f) - POLL_LAG_MS)
 			return f;
 	}
 	return NULL;
 }
 
-static void add_entry(struct choice *c, const struct event *e)
+/* The newer entries must have their failovers already. */
+static void find_failover(const struct choice *c, struct entry *entry)
 {
-	const struct failover_record *f = failover_of(c->m, e);
-	struct entry entry = {.event = e, .failover = f};
+	const struct event *e = entry->event;
+	const struct failover_record *f = entry->failover = failover_of(c, e);
 
-	if (f) {
-		entry.is_outcome = is_promotion(f, e);
-		entry.is_milestone = entry.is_outcome || is_failure(f, e);
-	}
-	for (const struct entry *newer = c->entries; f && newer < c->entries + c->count; newer++) {
+	if (!f)
+		return;
+	entry->is_outcome = is_promotion(f, e);
+	entry->is_milestone = entry->is_outcome || is_failure(f, e);
+	for (const struct entry *newer = c->entries; newer < entry; newer++) {
 		if (newer->failover != f || !newer->is_milestone)
 			continue;
-		entry.is_outcome &= !newer->is_outcome;
-		entry.is_milestone &= newer->event->kind != e->kind;
+		entry->is_outcome &= !newer->is_outcome;
+		entry->is_milestone &= newer->event->kind != e->kind;
 	}
-	c->entries[c->count++] = entry;
 }
 
 /* --- the choice ------------------------------------------------------------------------------- */
@@ -363,9 +384,12 @@ void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64
 
 	for (size_t at = event_log_count(log); at-- > 0 && c.count < RECENT_MAX;)
 		if (matters(&c, event_log_at(log, at), at))
-			add_entry(&c, event_log_at(log, at));
+			c.entries[c.count++].event = event_log_at(log, at);
 	struct entry *end = c.entries + c.count;
 
+	collect_failovers(&c);
+	for (entry = c.entries; entry < end; entry++)
+		find_failover(&c, entry);
 	rows = c.rows_left = rows < DIGEST_ROWS_MAX ? rows : DIGEST_ROWS_MAX;
 	for (entry = c.entries; entry < end && c.rows_left == rows; entry++)
 		if (has_own_row(&c, entry))

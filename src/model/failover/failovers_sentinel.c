@@ -207,7 +207,9 @@ bool failover_lost_to(const struct failover_record *f, const struct failover_rec
 bool failover_lost_race(const struct model *m, const struct failover_record *f)
 {
 	const struct failover_record *other;
-	for (size_t age = 0; !was_elected(f) && (other = failover_recent(m, age)) != NULL; age++)
+	if (f->kind != KIND_SENTINEL || was_elected(f) || f->step_ms[STEP_TRY] == 0)
+		return false;
+	for (size_t age = 0; (other = failover_recent(m, age)) != NULL; age++)
 		if (failover_lost_to(f, other))
 			return true;
 	return false;
