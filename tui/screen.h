@@ -86,6 +86,8 @@ void screen_notify(struct screen *s, enum screen_notify how, const char *title, 
 /* Asks the terminal to put the text on the clipboard (OSC 52). False: it is not known to take that. */
 bool screen_copy(struct screen *s, const char *text);
 void screen_ring(struct screen *s); /* the bell, once a frame */
+/* Sends the bell and the notification now. No frame takes them while a child has the terminal. */
+void screen_alert_beside_child(struct screen *s);
 
 /* Async-signal-safe: writes the prepared leave sequence and restores termios. For handlers of
  * fatal signals, which must then re-raise. */

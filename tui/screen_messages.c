@@ -120,6 +120,26 @@ void screen_notify(struct screen *s, enum screen_notify how, const char *title, 
 		*p = ',';
 }
 
+static void add_alerts(struct screen *s)
+{
+	struct messages *m = &s->messages;
+
+	if (m->notify == SCREEN_NOTIFY_OSC9)
+		buf_addf(&s->unsent, "\033]9;%s: %s\a", m->notify_title, m->notify_text);
+	if (m->notify == SCREEN_NOTIFY_OSC777)
+		buf_addf(&s->unsent, "\033]777;notify;%s;%s\a", m->notify_title, m->notify_text);
+	if (m->ring)
+		buf_addch(&s->unsent, '\a');
+	m->ring = false;
+	m->notify = SCREEN_NOTIFY_NONE;
+}
+
+void screen_alert_beside_child(struct screen *s)
+{
+	add_alerts(s);
+	screen_flush(s);
+}
+
 void screen_messages_add(struct screen *s)
 {
 	struct messages *m = &s->messages;
@@ -137,17 +157,11 @@ void screen_messages_add(struct screen *s)
 		m->title_pushed = true;
 		screen_emergency_arm(s); /* a crash gives the title back as well */
 	}
-	if (m->notify == SCREEN_NOTIFY_OSC9)
-		buf_addf(&s->unsent, "\033]9;%s: %s\a", m->notify_title, m->notify_text);
-	if (m->notify == SCREEN_NOTIFY_OSC777)
-		buf_addf(&s->unsent, "\033]777;notify;%s;%s\a", m->notify_title, m->notify_text);
 	if (m->clipboard.len > 0)
 		buf_addf(&s->unsent, "\033]52;c;%s\a", m->clipboard.data);
 	buf_free(&m->clipboard);
-	if (m->ring)
-		buf_addch(&s->unsent, '\a');
-	m->title_due = m->ring = false;
-	m->notify = SCREEN_NOTIFY_NONE;
+	m->title_due = false;
+	add_alerts(s);
 }
 
 void screen_messages_leave(struct screen *s)

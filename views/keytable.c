@@ -43,6 +43,7 @@ const struct key_binding key_bindings[] = {
     {{'S'}, CMD_SORT_REVERSE, "sort-reverse", NULL, "reverse the sort order", "View", BOTH},
     {{'b'}, CMD_BY, "by", "by", "server list, grouping or mode", "View", BOTH},
     {{'e'}, CMD_ALL_EVENTS, "all-events", NULL, "show or hide minor events", "View", BOTH},
+    {{'T'}, CMD_SPAN, "span", "span", "graphs of 10 min, 1 h or 24 h", "View", BOTH},
     {{KEYC_SPACE}, CMD_FREEZE, "freeze", "freeze", "freeze or unfreeze the screen", "View", KEYS_LIVE},
     {{'+'}, CMD_FASTER, "faster", NULL, "poll more often", "View", KEYS_LIVE},
     {{'-'}, CMD_SLOWER, "slower", NULL, "poll less often", "View", KEYS_LIVE},

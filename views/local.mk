@@ -26,7 +26,7 @@ libviews_a_SOURCES += \
 libviews_a_SOURCES += \
 	views/dashboard/dashboard.c \
 	views/dashboard/last_failover.c \
-	views/dashboard/trends.c \
+	views/dashboard/trends.c views/dashboard/trends.h \
 	views/dashboard/trends_axis.c views/dashboard/trends_axis.h \
 	views/dashboard/vitals.c views/dashboard/vitals.h
 
@@ -112,6 +112,7 @@ libviews_a_SOURCES += \
 	views/roll/roll.c views/roll/roll.h
 
 libviews_a_SOURCES += \
+	views/graph_marks.c views/graph_marks.h views/graph_span.h \
 	views/series_graph.c views/series_graph.h \
 	views/slots/slots.c \
 	views/slots/slots_cursor.c \

@@ -1,8 +1,10 @@
 #include "views/series_graph.h"
 
+#include <limits.h>
 #include <math.h>
 #include <stdio.h>
 
+#include "base/number.h"
 #include "model/replication/lag_meter.h"
 
 #define PLOT_MAX    2000 /* values across the widest screen */
@@ -112,13 +114,60 @@ static void read_plot(const struct series_graph *g, int room, size_t a_column, s
 	}
 }
 
+/* Negative: left of the axis. */
+static int column_at(const struct time_axis *axis, int columns, int64_t at_ms)
+{
+	int64_t span_ms = (int64_t)axis->span * SERIES_STEP_MS;
+	int64_t age_ms = min_i64(max_i64(axis->now_ms - at_ms, 0), span_ms);
+
+	return columns - 1 - (int)(age_ms * columns / span_ms);
+}
+
+/* Draws the marks, and returns in *first and *last the columns that they span. */
+static void draw_marks(const struct pane *row, const struct time_axis *axis, int *first, int *last)
+{
+	const struct graph_marks *marks = axis->marks;
+
+	for (size_t i = 0; i < marks->outages.count; i++) {
+		int from = max_int(column_at(axis, row->width, marks->outages.items[i].from_ms), 0);
+		int to = column_at(axis, row->width, marks->outages.items[i].to_ms);
+
+		for (int x = from; x <= to; x++) {
+			pane_glyph(row, 0, x, STYLE_CRITICAL, GLYPH_PLAYED);
+			*first = min_int(*first, x);
+			*last = max_int(*last, x);
+		}
+	}
+	for (size_t i = 0; i < marks->promotion_count; i++) {
+		int x = column_at(axis, row->width, marks->promotions[i].at_ms);
+
+		if (x < 0)
+			continue;
+		pane_glyph(row, 0, x, STYLE_STRONG, GLYPH_MORE_UP);
+		*first = min_int(*first, x);
+		*last = max_int(*last, x);
+	}
+}
+
+/* A label gives way to a mark. */
 static void draw_axis(const struct pane *p, int y, int x, int columns, const struct time_axis *axis)
 {
-	int seconds = axis->span * SERIES_STEP_MS / 1000;
+	int seconds = axis->span * SERIES_STEP_MS / 1000, first = INT_MAX, last = -1;
+	char age[UNITS_BYTES];
 
-	pane_textf(p, y, x, columns, STYLE_DIM, seconds < 60 ? "-%d s" : "-%d min",
-		   seconds < 60 ? seconds : seconds / 60);
-	if (columns >= 14)
+	if (axis->marks && y >= 0 && y < p->height) {
+		const struct pane row = pane_sub(p, y, x, 1, columns);
+
+		draw_marks(&row, axis, &first, &last);
+	}
+	int width = snprintf(age, sizeof(age), seconds < 60 ? "-%d s" : "-%d min",
+			     seconds < 60 ? seconds : seconds / 60);
+
+	if (first > width)
+		pane_text(p, y, x, columns, STYLE_DIM, age);
+	else if (x > width)
+		pane_text_right(p, y, 0, x - 1, STYLE_DIM, age);
+	if (columns >= 14 && last < columns - 4)
 		pane_text_right(p, y, x, columns, STYLE_DIM, "now");
 }
 

@@ -4,12 +4,13 @@
 
 #include "base/units.h"
 #include "model/series.h"
-#include "views/view.h"
+#include "views/graph_marks.h"
 
 /* The time axis ends with the present, as that of the Trends pane does. It grows in steps. */
 struct time_axis {
 	int64_t now_ms, hold_ms;
-	int age, span; /* cells since the first value, and on the axis */
+	int age, span;                   /* cells since the first value, and on the axis */
+	const struct graph_marks *marks; /* or NULL */
 };
 
 struct series_graph {

@@ -381,11 +381,19 @@ const char *view_copy_with_names(const struct view_context *c, struct arena *a, 
 int64_t view_logged_wall_ms(const struct view_context *c, int64_t at_ms)
 {
 	const struct event_log *log = model_events(c->model);
-	int64_t wall_ms = model_wall_ms(c->model, at_ms);
+	size_t first = 0, end = event_log_count(log);
 
-	for (size_t i = event_log_count(log); i-- > 0 && event_log_at(log, i)->mono_ms >= at_ms;)
-		wall_ms = event_log_at(log, i)->wall_ms - (event_log_at(log, i)->mono_ms - at_ms);
-	return wall_ms;
+	while (first < end) { /* finds the first event from at_ms on */
+		size_t middle = first + (end - first) / 2;
+
+		if (event_log_at(log, middle)->mono_ms >= at_ms)
+			end = middle;
+		else
+			first = middle + 1;
+	}
+	if (first == event_log_count(log))
+		return model_wall_ms(c->model, at_ms);
+	return event_log_at(log, first)->wall_ms - (event_log_at(log, first)->mono_ms - at_ms);
 }
 
 void widen_to(int *width, const char *text, int indent)
@@ -501,7 +509,7 @@ void owned_text(const struct owned *o, size_t max, char *out, size_t size)
 unsigned view_zoom_on_enter(struct view *v, const struct view_context *c, enum command cmd)
 {
 	(void)v;
-	return cmd == CMD_ENTER && !c->zoomed ? EFFECT_ZOOM : EFFECT_NONE;
+	return cmd == CMD_ENTER && c->dashboard && !c->zoomed ? EFFECT_ZOOM : EFFECT_NONE;
 }
 
 int view_hint(const struct pane *p, int x, uint32_t key, const char *label)

@@ -13,6 +13,7 @@
 #include "tui/pane.h"
 #include "tui/prompt.h"
 #include "views/filter.h"
+#include "views/graph_span.h"
 #include "views/keymap.h"
 
 struct plan_step;
@@ -87,6 +88,7 @@ struct view_context {
 	const struct doctor_summary *doctor; /* of the live deployment; or NULL */
 	const struct endpoint *pending_demotion; /* the old master that redoubt will demote; or NULL */
 	enum graph_style graph;    /* of [ui] */
+	enum graph_span span;
 	const char *muted_findings; /* of the doctor; or NULL */
 	bool dashboard;            /* several panes: Tab and zoom do something */
 	bool is_fleet;             /* the screen shows all deployments */

@@ -126,6 +126,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/health.c src/analysis/health/health.h \
 	src/analysis/health/health_checks.h \
 	src/analysis/health/outages.c src/analysis/health/outages.h \
+	src/analysis/health/peak_log.c src/analysis/health/peak_log.h \
 	src/analysis/health/liveness.c src/analysis/health/liveness.h \
 	src/analysis/health/peer_report.c src/analysis/health/peer_report.h \
 	src/analysis/health/prior_events.c src/analysis/health/prior_events.h \

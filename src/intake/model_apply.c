@@ -1,5 +1,6 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
 #include "analysis/failover/past_obstacle.h"
+#include "analysis/health/peak_log.h"
 #include "analysis/sentinel/tilt.h"
 #include "analysis/copies/copies.h"
 #include "analysis/endpoint/tracking.h"
@@ -203,6 +204,7 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 		if (!m->deployments[i]->gone)
 			prior_events_log(m, m->deployments[i]);
 	if (now_ms - m->swept_ms >= SWEEP_EVERY_MS) {
+		peak_log_update(m, m->swept_ms);
 		m->swept_ms = now_ms;
 		known_servers_remember(m);
 		expire_all(m);

@@ -79,6 +79,7 @@ libio_a_SOURCES += \
 	src/io/recording/keyframe_fields_failover.c \
 	src/io/recording/keyframe_fields_group.c \
 	src/io/recording/keyframe_fields_load.c \
+	src/io/recording/keyframe_fields_peaks.c \
 	src/io/recording/keyframe_fields_node.c \
 	src/io/recording/keyframe_fields_roll.c \
 	src/io/recording/keyframe_fields_stalls.c \

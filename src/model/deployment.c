@@ -10,6 +10,7 @@
 #include "model/store.h"
 #include "model/maintenance/roll_goal.h"
 #include "model/contact.h"
+#include "model/history/import_peaks.h"
 
 void deployment_release(struct model *m, struct deployment *d)
 {
@@ -23,6 +24,8 @@ void deployment_release(struct model *m, struct deployment *d)
 	d->roll = NULL;
 	d->groups = NULL;
 	d->cluster = NULL;
+	free(d->outage_checkpoint);
+	d->outage_checkpoint = NULL;
 	free(d->plan);
 	d->plan = NULL;
 	free(d->causes);
@@ -239,6 +242,7 @@ void deployment_absorb(struct model *m, struct deployment *keep, struct deployme
 		keep->roll = drop->roll;
 		drop->roll = NULL;
 	}
+	deployment_take_peaks(keep, drop);
 	event_log_redirect(m->events, drop->id, keep->id);
 	m->listener->deployments_merged(m, drop->id, keep->id);
 	deployment_take_groups(m, keep, drop);

@@ -54,6 +54,7 @@ void group_free(struct model *m, struct group *g)
 	free(g->replicas);
 	free(g->peers);
 	free(g->probe);
+	free(g->peaks);
 	free(g->kept);
 	free(g->judged);
 	free(g->problem_log.items);

@@ -34,6 +34,7 @@ libmodel_a_SOURCES = \
 	src/model/retired_targets.c src/model/retired_targets.h \
 	src/model/alias.c src/model/alias.h \
 	src/model/route.c src/model/route.h \
+	src/model/peaks.c src/model/peaks.h \
 	src/model/series.c src/model/series.h \
 	src/model/server_config.c src/model/server_config.h \
 	src/model/server_kind.c src/model/server_kind.h \
@@ -125,6 +126,7 @@ libmodel_a_SOURCES += \
 	src/model/history/import_deployments.c \
 	src/model/history/import_failovers.c \
 	src/model/history/import_graphs.c \
+	src/model/history/import_peaks.c src/model/history/import_peaks.h \
 	src/model/history/import_identity.c \
 	src/model/history/import_logs.c src/model/history/import_logs.h \
 	src/model/history/import_lost_writes.c \

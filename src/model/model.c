@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "model/rewrite_policy.h"
+#include "model/history/import_peaks.h"
 #include "model/store.h"
 #include "model/failover/manager.h"
 
@@ -98,6 +99,7 @@ void store_free(struct model *m)
 	}
 	for (size_t i = 0; i < m->deployment_count; i++) {
 		deployment_release(m, m->deployments[i]);
+		deployment_drop_peaks(m->deployments[i]);
 		free(m->deployments[i]->member_ids);
 		free(m->deployments[i]);
 	}

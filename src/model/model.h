@@ -635,6 +635,7 @@ struct group {
 	struct loss loss;
 	struct redundancy redundancy;
 	uint32_t led_by;              /* the last master known, also while there is none */
+	struct peaks *peaks;          /* of the last day: model/peaks.h; owned, NULL at first */
 	struct probe *probe;          /* the probe: model/probe/probe.h; owned, NULL until it is on */
 	struct kept_writes *kept;     /* of old masters: model/lost_writes/lost_writes.h; owned, latest last */
 	size_t kept_count;
@@ -844,6 +845,10 @@ struct deployment {
 	bool full;                    /* more were listed than are watched: MEMBERS_MAX */
 	struct cluster *cluster;      /* owned; cluster only */
 	struct roll_goal *roll;       /* of a rolling restart: model/maintenance/roll_goal.h; owned, NULL: none */
+	struct peaks *peaks;          /* of all masters: model/peaks.h; owned, NULL at first */
+	struct earlier_peaks *earlier_peaks; /* model/history/import_peaks.h; owned */
+	size_t earlier_peak_count, earlier_peak_cap;
+	struct outage_checkpoint *outage_checkpoint; /* a cache of analysis/health/outages.c; owned */
 	uint32_t seed_ids[2];         /* model_seed's; looked for once after each change */
 	uint64_t seeds_change;
 	bool found_answers;           /* a member that nobody named answers; found with the seeds */

@@ -80,6 +80,7 @@ struct view_context ui_context(struct ui *ui)
 		.now_ms = shown_ms,
 		.live_now_ms = now_ms,
 		.graph = (enum graph_style)app->options->graph,
+		.span = ui->span,
 		.wall_ms = app_wall_ms(app),
 		.shown_wall_ms = ui->past ? app_wall_ms(shown) : app_wall_ms(app) - (now_ms - shown_ms),
 		.discovering = ui->discovery_ends_ms != 0,
@@ -497,6 +498,8 @@ static void pay_attention(struct ui *ui, int64_t now_ms)
 	if (o->bell)
 		screen_ring(ui->screen);
 	screen_notify(ui->screen, (enum screen_notify)o->notify, "redoubt", news.text);
+	if (ui->app->client != NULL)
+		screen_alert_beside_child(ui->screen);
 	ui->dirty = true;
 }
 

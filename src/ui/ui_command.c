@@ -1,4 +1,5 @@
 /* Keys to commands: prompts, and what the program itself does. */
+#include <ctype.h>
 #include <string.h>
 
 #include "app/action/app_demotion.h"
@@ -10,6 +11,7 @@
 #include "ui/ui_private.h"
 #include "ui/ui_roll.h"
 #include "ui/ui_theme.h"
+#include "views/dashboard/trends.h"
 
 /* --- prompts ----------------------------------------------------------------------------------- */
 
@@ -147,6 +149,19 @@ static void toggle_events(struct ui *ui, enum command cmd)
 		ui_go_to(ui, events);
 }
 
+/* Where no graph follows the span, the key first opens Trends. */
+static void change_span(struct ui *ui, enum command cmd)
+{
+	const struct view_context c = ui_context(ui);
+	(void)cmd;
+	if (ui_shows(ui, SCREEN_TRENDS) ||
+	    (ui_focused_view(ui)->ops == &node_view && trends_group_of(c.model, c.node_id) != NULL))
+		ui->span = (ui->span + 1) % GRAPH_SPANS;
+	else
+		ui_open_screen(ui, ui->deployment_id, SCREEN_TRENDS);
+	ui_all_stale(ui);
+}
+
 static void toggle_map(struct ui *ui, enum command cmd)
 {
 	(void)cmd;
@@ -255,6 +270,7 @@ static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 	[CMD_SORT_REVERSE] = refuse_to_sort,
 	[CMD_BY] = toggle_map,
 	[CMD_ALL_EVENTS] = toggle_events,
+	[CMD_SPAN] = change_span,
 	[CMD_THEME] = pick_theme,
 	[CMD_WRITE] = write_report,
 	[CMD_COPY] = ui_copy,
@@ -391,4 +407,28 @@ void ui_key(struct ui *ui, uint32_t key)
 	ui_load_select_master(ui, NULL);
 	if (was_shown && ui->current != events)
 		events_view_seen(ui->views[events]);
+}
+
+static bool is_typing(struct ui *ui)
+{
+	return ui->lining || ui->prompting || ui->help.is_typing || ui->password.is_open ||
+	       ui_menu_is_searching(ui) || (ui->dialog.kind != NULL && dialog_has_prompt(&ui->dialog));
+}
+
+/* A terminal sends Alt-f, and macOS Option-Right, as Esc and f at once. */
+static bool is_alt_key(const uint32_t *keys, int count)
+{
+	return count > 1 && keys[0] == KEYC_ESC &&
+	       (keys[1] == KEYC_BACKSPACE || (keys[1] < 128 && isalpha((int)keys[1])));
+}
+
+/* In a prompt, such a pair is ignored: Esc would close it, and turn the rest of the text into commands. */
+void ui_keys(struct ui *ui, const uint32_t *keys, int count)
+{
+	for (int i = 0; i < count && ui->app->client == NULL; i++) {
+		if (is_typing(ui) && is_alt_key(keys + i, count - i))
+			i++;
+		else
+			ui_key(ui, keys[i]);
+	}
 }

@@ -41,8 +41,7 @@ static void read_keys(struct ui *ui)
 	ev_timer_stop(ui->app->loop, &ui->rest);
 	do {
 		count = keys_read(ui->screen, keys, KEYS_A_TURN);
-		for (int i = 0; i < count && ui->app->client == NULL; i++)
-			ui_key(ui, keys[i]);
+		ui_keys(ui, keys, count);
 		if (ui->app->client != NULL)
 			return;
 	} while (count == KEYS_A_TURN);

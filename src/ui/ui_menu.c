@@ -254,6 +254,11 @@ bool ui_menu_is_open(const struct ui *ui)
 	return ui->menu != NULL;
 }
 
+bool ui_menu_is_searching(const struct ui *ui)
+{
+	return ui->menu != NULL && ui->menu->is_searching;
+}
+
 void ui_menu_draw(struct ui *ui, const struct pane *whole)
 {
 	fill(ui, ui->menu);

@@ -17,6 +17,7 @@ void ui_menu_open(struct ui *ui);
 void ui_menu_open_offer(struct ui *ui, struct offer *offer); /* see ui_offer.h; takes ownership */
 void ui_menu_close(struct ui *ui);
 bool ui_menu_is_open(const struct ui *ui);
+bool ui_menu_is_searching(const struct ui *ui);
 void ui_menu_key(struct ui *ui, uint32_t key); /* while it is open */
 void ui_menu_select(struct ui *ui, size_t index);
 void ui_menu_draw(struct ui *ui, const struct pane *whole);

@@ -35,7 +35,8 @@ enum {
 	SCREEN_FAILOVERS,
 	SCREEN_FLEET,
 	SCREEN_NODE,
-	SCREEN_ROLL = 13,
+	SCREEN_TRENDS = 12,
+	SCREEN_ROLL,
 	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first */
 	SCREEN_PROBLEMS,
 	SCREEN_REPLIES,
@@ -76,6 +77,7 @@ struct ui {
 	const char *theme_name;   /* of the settings or of a choice; NULL: the default */
 	struct theme_choice *theme_choices;
 	struct theme_picker *theme_picker; /* NULL: closed */
+	enum graph_span span;
 	struct view *views[SCREEN_COUNT]; /* by screen; NULL where there is none */
 	struct ui_rows built_for[SCREEN_COUNT];
 	struct selection selection; /* the group and node that the operator selected last, on any screen */
@@ -228,6 +230,8 @@ size_t ui_screen_below(const struct ui *ui);
 /* --- ui_command.c --- */
 /* One key, wherever it goes: dialog, prompt, help, view or program. */
 void ui_key(struct ui *ui, uint32_t key);
+/* Keys that arrived together. Stops when redis-cli gets the terminal. */
+void ui_keys(struct ui *ui, const uint32_t *keys, int count);
 /* The focused view's, or the program's. */
 void ui_command(struct ui *ui, enum command cmd);
 /* What help, the menu and the theme picker have in common: the place moves within 0 to last, a page

@@ -51,6 +51,8 @@ static const struct golden_case golden_cases[] = {
 	{ "crash-select-120", "sentinel-crash", "+failover-end", 1, 1500, 120, 36, COLOUR, "jjjj", 0 },
 	{ "crash-pane-failover-120", "sentinel-crash", "+failover-end", 1, 1500, 120, 36, COLOUR, "<Tab><Enter>", 0 },
 	{ "crash-pane-typed-120", "sentinel-crash", "+failover-end", 1, 1500, 120, 36, COLOUR, "<Tab>/5t", 0 },
+	{ "crash-hour-80", "sentinel-crash", "+convert-to-slave", 1, 3000, 80, 24, COLOUR, "TT", 0 },
+	{ "crash-day-of-master-120", "sentinel-crash", "+convert-to-slave", 1, 3000, 120, 36, COLOUR, "TTj<Enter>", 0 },
 	{ "crash-pane-node-100", "sentinel-crash", "+link-lost", 1, 1500, 100, 30, COLOUR, "<Tab><Enter>", 0 },
 
 	/* its screens */

@@ -224,9 +224,13 @@ if start_sshd; then
 else
 	skip "over SSH" "no usable sshd"
 fi
-dashboard "REDISCLI_AUTH=$OPS" "$TARGET"
+printf '[ui]\nbell = yes\n' >bell.conf
+dashboard "REDISCLI_AUTH=$OPS" -c bell.conf "$TARGET"
 check "from an interactive shell" opens "$REPLICA"
+sleep 7 # what is critical within five seconds of the start does not ring
+tm pipe-pane "cat >$WORK/terminal.out"
 kill_node "$MASTER"
+wait_check 30 "the bell rings while the client is open" grep -q $'\a' terminal.out
 wait_check 90 "polling continues through a failover" logs +switch-master 1
 says PING "closed|reset|PONG|rror" # the Sentinel has closed its connection
 check "whose result the client shows" says ROLE '1\) "master"'

@@ -75,7 +75,7 @@ fi
 screen_keys /
 paste_text "$R"$'\n'"1" -p
 check "a filter takes a paste, without its newline" wait_screen "filter: ${R}1" 60
-screen_keys C-u Escape q
+screen_keys C-u Enter q
 check "q ends it" wait_for 60 "the end" screen_ended
 
 finish

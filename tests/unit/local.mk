@@ -291,6 +291,7 @@ UNIT_TESTS += \
 	tests/unit/ui/test_ui_line \
 	tests/unit/views/agreement/test_agreement_view \
 	tests/unit/views/dashboard/test_dashboard \
+	tests/unit/views/dashboard/test_trend_spans \
 	tests/unit/views/dashboard/test_trends \
 	tests/unit/views/events/test_events_noise \
 	tests/unit/views/events/test_events_view \

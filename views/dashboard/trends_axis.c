@@ -3,35 +3,63 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "model/failover/failovers.h"
+#include "model/peaks.h"
 #include "model/series.h"
 #include "views/parts.h"
 
 #define WIDTH_MAX    4  /* columns for one cell, while there are few */
 #define TICK_COLUMNS 12 /* at least, from one time label to the next */
 
-struct trends_axis trends_axis_for(int64_t last_cell, int watched, int columns)
+struct trends_axis trends_axis_for(int64_t last_cell, int count, int watched, int columns)
 {
-	return (struct trends_axis){.last_cell = last_cell,
-				    .columns = columns,
+	return (struct trends_axis){.columns = columns,
+				    .count = count,
+				    .cell_ms = SERIES_STEP_MS,
+				    .last_cell = last_cell,
 				    .cells = max_int((watched + columns - 1) / columns, 1),
 				    .width = clamp(columns / max_int(watched, 1), 1, WIDTH_MAX)};
 }
 
-int64_t trends_axis_cell(const struct trends_axis *axis, int x)
+void trends_axis_cells(const struct trends_axis *axis, int x, int *first, int *end)
 {
-	return (axis->last_cell / axis->cells - (axis->columns - 1 - x) / axis->width) *
-	       axis->cells;
+	if (axis->peak_marks) {
+		*first = x * axis->count / axis->columns;
+		*end = max_int((x + 1) * axis->count / axis->columns, *first + 1);
+		return;
+	}
+	int64_t step = axis->last_cell / axis->cells - (axis->columns - 1 - x) / axis->width;
+	int from = (int)(step * axis->cells - axis->last_cell) + axis->count - 1;
+
+	*first = max_int(from, 0);
+	*end = min_int(from + axis->cells, axis->count);
 }
 
-/* Returns the first column of the step that contains at_ms; negative: it is left of the axis. */
-static int column_at(const struct trends_axis *axis, int64_t at_ms)
-{
-	int64_t steps = axis->last_cell / axis->cells - (at_ms / SERIES_STEP_MS + 1) / axis->cells;
+/* The columns of a moment, from `first` up to `end`. Left of the axis, `end` is 0. */
+struct columns {
+	int first, end;
+};
 
-	if (steps > axis->columns)
-		return -axis->width;
-	return axis->columns - (steps < 0 ? 1 : (int)steps + 1) * axis->width;
+static struct columns columns_of_peak(const struct trends_axis *axis, int cell)
+{
+	int first = (cell * axis->columns + axis->count - 1) / axis->count;
+	int end = ((cell + 1) * axis->columns + axis->count - 1) / axis->count;
+
+	return (struct columns){min_int(first, end - 1), end};
+}
+
+static struct columns columns_at(const struct trends_axis *axis, const struct model *m,
+				 int64_t at_ms)
+{
+	if (axis->peak_marks) {
+		int64_t age = max_i64(axis->last_cell - model_wall_ms(m, at_ms) / axis->cell_ms, 0);
+
+		return age < axis->count ? columns_of_peak(axis, axis->count - 1 - (int)age)
+					 : (struct columns){-1, 0};
+	}
+	int64_t steps = axis->last_cell / axis->cells - (at_ms / SERIES_STEP_MS + 1) / axis->cells;
+	int end = steps > axis->columns ? 0 : axis->columns - (int)max_i64(steps, 0) * axis->width;
+
+	return (struct columns){end - axis->width, end};
 }
 
 /* The upper or the lower frame. */
@@ -45,6 +73,7 @@ struct drawing {
 	const struct view_context *c;
 	const struct trends_axis *axis;
 	struct edge names, times;
+	bool has_line[TRENDS_COLUMNS_MAX]; /* of a promotion */
 };
 
 /* Draws a label from column x on, with a blank on both sides. False: there is no room. */
@@ -75,71 +104,136 @@ static void put_label_beside(struct edge *e, int x, enum style_role style, const
 
 static void put_mark(struct edge *e, int x, enum style_role style, enum glyph glyph)
 {
+	if (e->use[x] == LABEL)
+		return;
 	pane_glyph(&e->row, 0, x, style, glyph);
 	e->use[x] = MARK;
 }
 
-static void draw_outage(struct drawing *d, const struct outage *o)
+static struct columns columns_of(const struct drawing *d, int64_t at_ms)
 {
-	int end = column_at(d->axis, o->to_ms) + d->axis->width;
+	return columns_at(d->axis, d->c->model, at_ms);
+}
 
-	for (int x = max_int(column_at(d->axis, o->from_ms), 0); x < end; x++) {
+static void draw_outage(struct drawing *d, int first, int end)
+{
+	for (int x = max_int(first, 0); x < end; x++) {
 		put_mark(&d->names, x, STYLE_CRITICAL, GLYPH_PLAYED);
 		put_mark(&d->times, x, STYLE_CRITICAL, GLYPH_PLAYED);
 	}
 }
 
-static void draw_promotion(struct drawing *d, const struct failover_record *f, int x)
+/* In a long span, the mark often covers the whole outage, and so takes its colour. */
+static void draw_promotion(struct drawing *d, int x)
 {
-	(void)f;
+	if (x < 0 || d->has_line[x])
+		return;
+	enum style_role style =
+	    d->axis->peak_marks && d->times.use[x] == MARK ? STYLE_CRITICAL : STYLE_STRONG;
+
+	d->has_line[x] = true;
 	for (int y = 1; y < d->p->height - 1; y++)
 		pane_glyph(d->p, y, x, STYLE_DIM, GLYPH_TREE_LINE);
-	put_mark(&d->names, x, STYLE_STRONG, GLYPH_MORE_DOWN);
-	put_mark(&d->times, x, STYLE_STRONG, GLYPH_MORE_UP);
+	put_mark(&d->names, x, style, GLYPH_MORE_DOWN);
+	put_mark(&d->times, x, style, GLYPH_MORE_UP);
 }
 
-static void label_promotion(struct drawing *d, const struct failover_record *f, int x)
+static bool has_mark(const struct drawing *d, int cell, unsigned marks)
 {
+	return d->axis->peak_marks && (d->axis->peak_marks[cell] & marks) != 0;
+}
+
+static void draw_marks(struct drawing *d, const struct graph_marks *marks)
+{
+	for (size_t i = 0; i < marks->outages.count; i++)
+		draw_outage(d, columns_of(d, marks->outages.items[i].from_ms).first,
+			    columns_of(d, marks->outages.items[i].to_ms).end);
+	for (int cell = 0; cell < d->axis->count; cell++)
+		if (has_mark(d, cell, MARK_OUTAGE))
+			draw_outage(d, columns_of_peak(d->axis, cell).first,
+				    columns_of_peak(d->axis, cell).end);
+	for (size_t i = 0; i < marks->promotion_count; i++)
+		draw_promotion(d, columns_of(d, marks->promotions[i].at_ms).end - 1);
+	for (int cell = 0; cell < d->axis->count; cell++)
+		if (has_mark(d, cell, MARK_FAILOVER | MARK_SWITCHOVER))
+			draw_promotion(d, columns_of_peak(d->axis, cell).end - 1);
+}
+
+/* Each column gets one name, that of its newest promotion. False: it has one already. */
+static bool name_promotion(struct drawing *d, int x, bool is_switchover)
+{
+	if (x < 0 || !d->has_line[x])
+		return false;
+	d->has_line[x] = false;
+	put_label_beside(&d->names, x, STYLE_STRONG, is_switchover ? "switchover" : "failover");
+	return true;
+}
+
+static void label_promotion(struct drawing *d, const struct promotion_mark *mark)
+{
+	int x = columns_of(d, mark->at_ms).end - 1;
 	char time[CLOCK_ISO_BYTES];
 
-	clock_format_hms(view_logged_wall_ms(d->c, failover_replaced_ms(f)), time);
-	put_label_beside(&d->names, x, STYLE_STRONG,
-			 failover_is_switchover(f) ? "switchover" : "failover");
+	if (!name_promotion(d, x, mark->is_switchover))
+		return;
+	clock_format_hms(view_logged_wall_ms(d->c, mark->at_ms), time);
 	put_label_beside(&d->times, x, STYLE_STRONG, time);
 }
 
-/* Visits the promotions on the axis whose time is known, newest first. */
-static void each_promotion(struct drawing *d,
-			   void (*visit)(struct drawing *, const struct failover_record *, int x))
+static void label_outage(struct drawing *d, int first)
 {
-	for (size_t i = model_failover_count(d->c->model); i-- > 0;) {
-		const struct failover_record *f = model_failover_at(d->c->model, i);
-		int64_t at_ms = failover_replaced_ms(f);
-		int x = column_at(d->axis, at_ms) + d->axis->width - 1;
+	put_label(&d->names, first - text_width(" outage "), STYLE_CRITICAL, "outage");
+}
 
-		if (x >= 0 && f->deployment_id == d->c->deployment_id &&
-		    failover_time_is_known(f, at_ms) && !failover_lost_race(d->c->model, f))
-			visit(d, f, x);
-	}
+/* The peaks also have the marks whose records are gone, as after a reboot. */
+static void label_marks(struct drawing *d, const struct graph_marks *marks)
+{
+	for (size_t i = 0; i < marks->promotion_count; i++)
+		label_promotion(d, &marks->promotions[i]);
+	for (int cell = d->axis->count; cell-- > 0;)
+		if (has_mark(d, cell, MARK_FAILOVER | MARK_SWITCHOVER))
+			name_promotion(d, columns_of_peak(d->axis, cell).end - 1,
+				       !has_mark(d, cell, MARK_FAILOVER));
+	for (size_t i = marks->outages.count; i-- > 0;)
+		label_outage(d, columns_of(d, marks->outages.items[i].from_ms).first);
+	for (int cell = d->axis->count; cell-- > 0;)
+		if (has_mark(d, cell, MARK_OUTAGE))
+			label_outage(d, columns_of_peak(d->axis, cell).first);
+}
+
+static void format_age(int s, char out[static CLOCK_ISO_BYTES])
+{
+	if (s % 3600 == 0)
+		text_format(out, CLOCK_ISO_BYTES, "-%d h", s / 3600);
+	else if (s % 60 == 0)
+		text_format(out, CLOCK_ISO_BYTES, "-%d min", s / 60);
+	else
+		text_format(out, CLOCK_ISO_BYTES, "-%d s", s);
 }
 
 /* The labels count back from the right edge, so they stand still while the graphs move. */
 static void draw_times(struct drawing *d)
 {
-	static const int ticks_s[] = {10, 30, 60, 120, 300};
-	double column_s = SERIES_STEP_MS / 1000.0 * d->axis->cells / d->axis->width;
-	int columns = d->axis->columns;
+	static const int ticks_s[] = {10,  30,   60,   120,   300,   600,
+				      900, 1800, 7200, 10800, 21600, 43200};
+	const struct trends_axis *axis = d->axis;
+	int columns = axis->columns;
+	double cells =
+	    axis->peak_marks ? (double)axis->count / columns : (double)axis->cells / axis->width;
+	double column_s = (double)axis->cell_ms / 1000 * cells;
+	/* A long span has a label at its left edge. */
+	double oldest_s = columns * column_s + (axis->peak_marks ? 0.5 : -0.5);
+	int64_t longest_s = graph_span_ms(d->c->span) / 2000;
 	char text[CLOCK_ISO_BYTES] = "now";
 	size_t tick = 0;
 
 	if (d->c->frozen || d->c->replay)
 		clock_format_hms(model_wall_ms(d->c->model, d->c->now_ms), text);
 	put_label(&d->times, columns - text_width(text) - 2, STYLE_DIM, text);
-	while (tick + 1 < sizeof(ticks_s) / sizeof(ticks_s[0]) &&
-	       ticks_s[tick] < TICK_COLUMNS * column_s)
+	while (ticks_s[tick] < longest_s && ticks_s[tick] < TICK_COLUMNS * column_s)
 		tick++;
-	for (int s = ticks_s[tick]; s < columns * column_s; s += ticks_s[tick]) {
-		text_format(text, sizeof(text), s % 60 ? "-%d s" : "-%d min", s % 60 ? s : s / 60);
+	for (int s = ticks_s[tick]; s < oldest_s; s += ticks_s[tick]) {
+		format_age(s, text);
 		int x = columns - (int)(s / column_s) - text_width(text) / 2 - 1;
 
 		put_label(&d->times, max_int(x, 0), STYLE_DIM, text);
@@ -147,7 +241,8 @@ static void draw_times(struct drawing *d)
 }
 
 void trends_axis_draw(const struct pane *p, const struct view_context *c,
-		      const struct trends_axis *axis, const struct outages *outages)
+		      const struct trends_axis *axis, const struct graph_marks *marks,
+		      int title_columns)
 {
 	struct drawing d = {.p = p,
 			    .c = c,
@@ -155,13 +250,9 @@ void trends_axis_draw(const struct pane *p, const struct view_context *c,
 			    .names.row = pane_sub(p, 0, 0, 1, axis->columns),
 			    .times.row = pane_sub(p, p->height - 1, 0, 1, axis->columns)};
 
-	for (size_t i = 0; i < outages->count; i++)
-		draw_outage(&d, &outages->items[i]);
-	each_promotion(&d, draw_promotion);
-	each_promotion(&d, label_promotion);
-	for (size_t i = outages->count; i-- > 0;)
-		put_label(&d.names,
-			  column_at(axis, outages->items[i].from_ms) - text_width(" outage "),
-			  STYLE_CRITICAL, "outage");
+	for (int x = 0; x < title_columns && x < axis->columns; x++)
+		d.names.use[x] = LABEL;
+	draw_marks(&d, marks);
+	label_marks(&d, marks);
 	draw_times(&d);
 }

@@ -49,7 +49,7 @@ void unseen_collect(struct unseen *u, const struct view_context *c)
 	u->seen_ms = since_ms;
 	if (!d || c->past)
 		return;
-	outages_of(c->model, d, since_ms, c->now_ms, &u->outages);
+	outages_for_frame(c->model, d, 0, since_ms, c->now_ms, &u->outages);
 	for (size_t i = 0; i < event_log_count(log); i++) {
 		const struct event *e = event_log_at(log, i);
 

@@ -2,6 +2,7 @@
 #include "analysis/plan/plan.h"
 #include "base/text.h"
 #include "model/server_kind.h"
+#include "views/dashboard/trends.h"
 #include "views/frame/header_private.h"
 #include "views/frame/timeline.h"
 #include "views/load/load.h"
@@ -15,7 +16,7 @@ static const struct {
     {CMD_PLAY_FASTER, 5},
     {CMD_DEMO_CRASH, 0}, {CMD_PROBLEMS, 1}, {CMD_COPY, 4},
     {CMD_FAILOVER, 1}, {CMD_CKQUORUM, 2}, {CMD_ACTIONS, 1}, {CMD_INFO, 2}, {CMD_LINE, 2}, {CMD_ENTER, 4}, {CMD_BACK, 3},
-    {CMD_MEMKEYS, 4}, {CMD_FILTER, 4}, {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_REWIND, 6},
+    {CMD_MEMKEYS, 4}, {CMD_FILTER, 4}, {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_SPAN, 7}, {CMD_REWIND, 6},
     {CMD_FREEZE, 8}, {CMD_NEXT_DEPLOYMENT, 3}, {CMD_HELP, 0}, {CMD_QUIT, 1},
 };
 #define HINTS     (sizeof(hints) / sizeof(hints[0]))
@@ -62,7 +63,10 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 	case CMD_BY:
 		return v && (view_takes(v, command) || v->ops == &topology_view);
 	case CMD_BACK:
-		return (c->node_id != 0 && !c->dashboard) || (v && v->filter[0]);
+		return ((c->node_id != 0 || (v && v->ops == &trends_view)) && !c->dashboard) || (v && v->filter[0]);
+	case CMD_SPAN:
+		return v && (v->ops == &trends_view || (v->ops == &topology_view && c->dashboard) ||
+			     (v->ops == &node_view && trends_group_of(c->model, c->node_id)));
 	case CMD_NEXT_PANE:
 	case CMD_ZOOM:
 		return c->dashboard;

@@ -2,7 +2,7 @@
  *
  * Facts and numbers are taken at the rebuild, so that a frozen screen shows that moment. What does
  * not fit is scrolled: facts and graphs stand side by side where there is room, else below each
- * other. */
+ * other. At a long span, a master has the Trends pane of its group instead of its own graphs. */
 #include <math.h>
 
 #include "base/text.h"
@@ -10,6 +10,7 @@
 #include "model/server_kind.h"
 #include "analysis/replication/lag.h"
 #include "tui/graph.h"
+#include "views/dashboard/trends.h"
 #include "views/labelled_lines.h"
 #include "views/node/node_private.h"
 #include "views/series_graph.h"
@@ -24,6 +25,8 @@
 #define GRAPH_LEAST   44 /* columns of one graph beside another */
 #define GRAPH_NARROW  33 /* the same, where one column would make all graphs low */
 #define GRAPH_LINES   6  /* of a graph with its title, beside other panes */
+#define BESIDE_TRENDS 100 /* columns from which the facts stand beside the Trends pane */
+#define ABOVE_TRENDS  16  /* else the rows from which they stand above it */
 #define LABEL_WIDTH   12
 #define ID_LEAST      40 /* columns that an id takes; with less, its beginning */
 #define ID_SHORT      12
@@ -37,6 +40,8 @@ struct node_view {
 	struct series series;
 	uint16_t series_cells[SERIES_CELLS * SERIES_COUNT];
 	struct time_axis axis; /* of the rebuild */
+	struct graph_marks marks;
+	struct view *trends; /* owned; NULL: the node shows its own graphs */
 	double current[SERIES_COUNT]; /* the values that the facts show; negative: unknown */
 	char summary[120];
 	int top, page, height;
@@ -50,6 +55,8 @@ static struct node_view *node_of(const struct view *v)
 static void node_done(struct view *v)
 {
 	node_facts_done(&node_of(v)->facts);
+	graph_marks_free(&node_of(v)->marks);
+	view_free(node_of(v)->trends);
 }
 
 /* --- rebuild ------------------------------------------------------------------------------- */
@@ -86,10 +93,26 @@ static void fill_current(struct node_view *s, const struct view_context *c, cons
 		s->current[id] = -1;
 }
 
+/* Beside the totals, a single master's peaks would only repeat them. g may be NULL. */
+static void fill_trends(struct node_view *s, const struct view_context *c, const struct group *g)
+{
+	if (!g || c->span == SPAN_MINUTES || s->view.filter[0] ||
+	    (is_brief(c) && model_deployment(c->model, g->deployment_id)->group_count == 1)) {
+		view_free(s->trends);
+		s->trends = NULL;
+		return;
+	}
+	if (!s->trends)
+		s->trends = view_new(&trends_view);
+	trends_view_set_group(s->trends, g->id);
+	view_rebuild(s->trends, c);
+}
+
 static void node_rebuild(struct view *v, const struct view_context *c)
 {
 	struct node_view *s = node_of(v);
 	const struct node *n = c->node_id ? model_node(c->model, c->node_id) : NULL;
+	const struct group *led = trends_group_of(c->model, c->node_id);
 
 	v->stale = false;
 	if (c->node_id != s->shown_id)
@@ -97,6 +120,7 @@ static void node_rebuild(struct view *v, const struct view_context *c)
 	s->shown_id = c->node_id;
 	s->found = n != NULL;
 	s->node_id = s->group_id = 0;
+	fill_trends(s, c, led);
 	if (!n)
 		return;
 	s->node_id = n->id;
@@ -109,6 +133,10 @@ static void node_rebuild(struct view *v, const struct view_context *c)
 	fill_current(s, c, n);
 	s->axis = (struct time_axis){0};
 	time_axis_include(&s->axis, c, n);
+	if (led && !s->trends) {
+		graph_marks_read(&s->marks, c, led->id);
+		s->axis.marks = &s->marks;
+	}
 	s->has_series = n->series != NULL;
 	if (s->has_series)
 		s->series = series_snapshot(n->series, s->series_cells);
@@ -286,6 +314,8 @@ static int draw_all(const struct pane *p, const struct node_view *s, int top, in
 	int head = address + draw_head(p, address - top, s, width, named) - s->brief, facts, graphs, left;
 	struct pane beside;
 
+	if (s->trends)
+		return head + draw_facts(p, head - top, width, &s->facts);
 	if (width < (s->brief ? TWO_COLUMNS_BRIEF : TWO_COLUMNS)) {
 		facts = draw_facts(p, head - top, width, &s->facts);
 		graphs = draw_graphs(p, head + facts + 1 - top, width, height - head - facts - 1, s, style);
@@ -301,16 +331,10 @@ static int draw_all(const struct pane *p, const struct node_view *s, int top, in
 	return head + (facts > graphs ? facts : graphs);
 }
 
-static void node_draw(struct view *v, const struct view_context *c, const struct pane *p,
+static void draw_node(struct view *v, const struct view_context *c, const struct pane *p,
 		      bool focused)
 {
 	struct node_view *s = node_of(v);
-	bool was_tall = s->facts.tall;
-
-	s->facts.tall = p->height >= TALL_ROWS && p->width > TWO_COLUMNS_BRIEF + 2;
-	if (s->found && (s->brief != is_brief(c) || s->facts.tall != was_tall)) /* zoomed or resized */
-		node_rebuild(v, c);
-
 	struct pane in = view_frame(v, p, s->found ? s->facts.headline : "", focused), body;
 	bool named = view_is_framed(p->height, p->width);
 
@@ -329,6 +353,37 @@ static void node_draw(struct view *v, const struct view_context *c, const struct
 		pane_glyph(&in, 0, in.width - 1, STYLE_DIM, GLYPH_MORE_UP);
 	if (s->top + s->page < s->height)
 		pane_glyph(&in, in.height - 1, in.width - 1, STYLE_DIM, GLYPH_MORE_DOWN);
+}
+
+/* A small pane has room for only one of the two. On the dashboard, Enter shows both. */
+static void draw_with_trends(struct view *v, const struct view_context *c, const struct pane *p,
+			     bool focused)
+{
+	struct node_view *s = node_of(v);
+	bool is_beside = p->width >= BESIDE_TRENDS;
+	int columns = is_beside ? p->width * 2 / 5 : 0, rows = is_beside ? 0 : p->height / 2;
+
+	if (!is_beside && p->height < ABOVE_TRENDS) {
+		view_draw(s->trends, c, p, focused);
+		return;
+	}
+	const struct pane facts = pane_sub(p, 0, 0, is_beside ? p->height : rows, is_beside ? columns : p->width);
+	const struct pane graphs = pane_sub(p, rows, columns, p->height - rows, p->width - columns);
+
+	draw_node(v, c, &facts, focused);
+	view_draw(s->trends, c, &graphs, false);
+}
+
+static void node_draw(struct view *v, const struct view_context *c, const struct pane *p,
+		      bool focused)
+{
+	struct node_view *s = node_of(v);
+	bool was_tall = s->facts.tall;
+
+	s->facts.tall = p->height >= TALL_ROWS && p->width > TWO_COLUMNS_BRIEF + 2;
+	if (s->found && (s->brief != is_brief(c) || s->facts.tall != was_tall)) /* zoomed or resized */
+		node_rebuild(v, c);
+	(s->trends ? draw_with_trends : draw_node)(v, c, p, focused);
 }
 
 static unsigned node_act(struct view *v, const struct view_context *c, enum command cmd)

@@ -12,6 +12,8 @@
 #include "model/probe/probe.h"
 #include "model/cluster/cluster_state.h"
 #include "model/contact.h"
+#include "model/history/history_import.h"
+#include "model/store.h"
 #include "analysis/reach/access.h"
 
 /* A shorter loss of the connection is not an outage: a role change also closes connections. */
@@ -339,20 +341,106 @@ static bool is_ongoing(const struct outage_scan *r, const struct open_outage *b)
 							  : probe_outage_now(g) != NULL);
 }
 
-static void read_events(struct outage_scan *r, int64_t now_ms)
+/* Reads the events from *index on, up to the first one that is newer than until_ms. */
+static void read_events(struct outage_scan *r, size_t *index, int64_t until_ms, int64_t now_ms)
 {
 	const struct event_log *log = model_events(r->m);
 
-	for (size_t i = 0; i < event_log_count(log); i++) {
-		const struct event *e = event_log_at(log, i);
+	for (; *index < event_log_count(log); ++*index) {
+		const struct event *e = event_log_at(log, *index);
 
+		if (e->last_ms > until_ms)
+			return;
 		if (e->deployment_id == r->d->id && e->mono_ms <= now_ms)
 			read_event(r, e, now_ms);
 	}
+}
+
+static void finish_all(struct outage_scan *r, int64_t now_ms)
+{
 	while (r->count > 0) {
 		r->open[0].is_confirmed = r->open[0].is_confirmed && is_ongoing(r, &r->open[0]);
 		finish(r, &r->open[0], now_ms, true);
 	}
+}
+
+/* --- the checkpoint --------------------------------------------------------------------------- */
+
+/* Older events no longer change, and neither do those that a scan looks ahead to. */
+#define SETTLED_MS 10000
+/* Then all events are read again, because a later change of the members can alter their meaning. */
+#define CHECKPOINT_MS 30000
+
+/* The state of a scan after the settled events. */
+struct outage_checkpoint {
+	int64_t made_ms;
+	uint64_t revision;
+	uint64_t next_seq;
+	int64_t silent_ms, heard_ms, contact_ms;
+	size_t open_count, count;
+	struct open_outage items[]; /* the open ones, then the finished ones */
+};
+
+/* Changes when events are renumbered or linked to other nodes, and with each change of a master. */
+static uint64_t revision_of(const struct model *m, const struct deployment *d)
+{
+	uint64_t sum = (uint64_t)event_log_cuts(model_events(m)) + history_import_linked_count(m);
+
+	for (size_t i = 0; i < model_failover_count(m); i++)
+		sum += (uint64_t)failover_replaced_ms(model_failover_at(m, i));
+	for (size_t i = 0; i < d->group_count; i++)
+		sum = sum * 31 + d->groups[i]->master_id;
+	return sum;
+}
+
+static uint64_t first_seq(const struct event_log *log)
+{
+	return event_log_last_seq(log) + 1 - event_log_count(log);
+}
+
+/* Reads the settled events, and saves the result. Returns the index of the next event. */
+static size_t make_checkpoint(struct outage_scan *r, uint64_t revision, int64_t now_ms)
+{
+	struct deployment *d = deployment_get(r->m, r->d->id);
+	size_t index = 0, before = r->out->count;
+
+	read_events(r, &index, now_ms - SETTLED_MS, now_ms);
+	size_t count = r->count + r->out->count - before;
+	struct outage_checkpoint *p = mem_alloc(sizeof(*p) + count * sizeof(*p->items));
+
+	*p = (struct outage_checkpoint){.made_ms = now_ms,
+					.revision = revision,
+					.next_seq = first_seq(model_events(r->m)) + index,
+					.silent_ms = r->silent_ms,
+					.heard_ms = r->heard_ms,
+					.contact_ms = r->contact_ms,
+					.open_count = r->count};
+	for (size_t i = 0; i < r->count; i++)
+		p->items[p->count++] = r->open[i];
+	for (size_t i = before; i < r->out->count; i++)
+		p->items[p->count++].outage = r->out->items[i];
+	free(d->outage_checkpoint);
+	d->outage_checkpoint = p;
+	return index;
+}
+
+/* Brings the scan past the settled events. Returns the index of the next event. */
+static size_t skip_settled(struct outage_scan *r, int64_t now_ms)
+{
+	const struct outage_checkpoint *p = r->d->outage_checkpoint;
+	uint64_t revision = revision_of(r->m, r->d), first = first_seq(model_events(r->m));
+
+	if (!p || p->revision != revision || p->next_seq < first || now_ms < p->made_ms ||
+	    now_ms - p->made_ms >= CHECKPOINT_MS)
+		return make_checkpoint(r, revision, now_ms);
+	r->silent_ms = p->silent_ms;
+	r->heard_ms = p->heard_ms;
+	r->contact_ms = p->contact_ms;
+	for (size_t i = 0; i < p->open_count; i++)
+		*MEM_APPEND(r->open, r->count, r->cap) = p->items[i];
+	for (size_t i = p->open_count; i < p->count; i++)
+		add(r->out, &p->items[i].outage);
+	return (size_t)(p->next_seq - first);
 }
 
 /* --- merging and filtering -------------------------------------------------------------------- */
@@ -425,28 +513,45 @@ static void merge(const struct deployment *d, struct outages *list, int64_t sinc
 }
 
 static void read_all(const struct model *m, const struct deployment *d, int64_t now_ms,
-		     struct outages *out)
+		     bool uses_checkpoint, struct outages *out)
 {
 	struct outage_scan r = {.m = m, .d = d, .out = out};
 
 	*out = (struct outages){0};
 	read_failovers(&r);
-	read_events(&r, now_ms);
+	size_t index = uses_checkpoint ? skip_settled(&r, now_ms) : 0;
+
+	read_events(&r, &index, INT64_MAX, now_ms);
+	finish_all(&r, now_ms);
 	free(r.open);
 }
 
 void outages_of(const struct model *m, const struct deployment *d, int64_t since_ms, int64_t now_ms,
 		struct outages *out)
 {
-	read_all(m, d, now_ms, out);
+	read_all(m, d, now_ms, false, out);
 	merge(d, out, since_ms, now_ms, false);
 }
 
 void outages_by_cause(const struct model *m, const struct deployment *d, int64_t since_ms,
 		      int64_t now_ms, struct outages *out)
 {
-	read_all(m, d, now_ms, out);
+	read_all(m, d, now_ms, false, out);
 	merge(d, out, since_ms, now_ms, true);
+}
+
+void outages_for_frame(const struct model *m, const struct deployment *d, uint32_t group_id,
+		       int64_t since_ms, int64_t now_ms, struct outages *out)
+{
+	size_t kept = 0;
+
+	read_all(m, d, now_ms, true, out);
+	for (size_t i = 0; i < out->count; i++)
+		if (group_id == 0 || out->items[i].group_id == 0 ||
+		    out->items[i].group_id == group_id)
+			out->items[kept++] = out->items[i];
+	out->count = kept;
+	merge(d, out, since_ms, now_ms, false);
 }
 
 void outages_free(struct outages *list)

@@ -47,6 +47,12 @@ void outages_of(const struct model *m, const struct deployment *d, int64_t since
 /* The same, but shards, refusals and a cluster that is down keep their own periods, which can overlap. */
 void outages_by_cause(const struct model *m, const struct deployment *d, int64_t since_ms,
 		      int64_t now_ms, struct outages *out);
+/*
+ * Like outages_of, but reads only the latest events, and remembers the result of the others for
+ * half a minute. Unless group_id is 0, it leaves out the outages of other groups.
+ */
+void outages_for_frame(const struct model *m, const struct deployment *d, uint32_t group_id,
+		       int64_t since_ms, int64_t now_ms, struct outages *out);
 void outages_free(struct outages *list);
 /* True if the event's server was its group's master at that time. */
 bool outage_event_is_of_master(const struct model *m, const struct event *e);

@@ -226,7 +226,7 @@ const struct state_record *const state_records[] = {
 	&state_record_client_endpoint, &state_record_endpoint_spec, &state_record_destination,
 	&state_record_error_run, &state_record_culprit, &state_record_capture, &state_record_group_writes,
 	&state_record_comeback, &state_record_node_answer, &state_record_retired_target, &state_record_saved_role,
-	&state_record_past_obstacle,
+	&state_record_past_obstacle, &state_record_peaks, &state_record_earlier_peaks,
 	&state_record_stale_replica, &state_record_relation, &state_record_relation_side,
 	&state_record_clients, &state_record_application, &state_record_connection,
 	&state_record_load_past, &state_record_load_point, &state_record_past_stop,

@@ -103,6 +103,7 @@ extern const struct state_record state_record_sync, state_record_phase, state_re
 extern const struct state_record state_record_node_answer, state_record_retired_target, state_record_saved_role;
 extern const struct state_record state_record_stale_replica, state_record_relation, state_record_relation_side,
     state_record_past_obstacle;
+extern const struct state_record state_record_peaks, state_record_earlier_peaks;
 extern const struct state_record state_record_bus_ping, state_record_bus_report, state_record_logged_cause;
 extern const struct state_record state_record_listed, state_record_logged_problem, state_record_problem_log;
 extern const struct state_record state_record_client_endpoint, state_record_endpoint_spec, state_record_destination;

@@ -325,6 +325,7 @@ static const struct state_field fields_group[] = {
 	NODE(group, blocked_lookup_id),
 	TIME(group, usual_errors_ms),
 	RECORD(group, problem_log, problem_log),
+	OPTIONAL(group, peaks, peaks),
 	NOT_SAVED("judged judged_bytes judged_change judged_ms member_change", "worked out again"),
 	NOT_SAVED("next_in_bucket", "an index"),
 };
@@ -494,6 +495,9 @@ static const struct state_field fields_deployment[] = {
 	BOOL(deployment, full),
 	OPTIONAL(deployment, cluster, cluster),
 	OPTIONAL(deployment, roll, roll_goal),
+	OPTIONAL(deployment, peaks, peaks),
+	LIST(deployment, earlier_peaks, earlier_peak_count, earlier_peak_cap, earlier_peaks),
+	NOT_SAVED("outage_checkpoint", "worked out again"),
 	NOT_SAVED("seed_ids seeds_change found_answers", "found again"),
 };
 RECORD_OF(deployment, deployment, NULL);

@@ -8,6 +8,7 @@
 #include "model/events/event_ring.h"
 #include "model/failover/failovers.h"
 #include "model/history/history_import_private.h"
+#include "model/history/import_peaks.h"
 #include "model/hooks.h"
 #include "model/series.h"
 #include "model/store.h"
@@ -287,6 +288,7 @@ bool history_import(struct model *m, struct model *old, int64_t old_now_ms, int6
 	m->adopted->slots = import_slots_extract(old, deployment_map, m->adopted->nodes);
 	m->adopted->lost_writes = import_lost_writes_extract(old, deployment_map, shift_ms, now_ms);
 	seq_map = copy_events(m, old, deployment_map, shift_ms);
+	import_peaks(m, old, deployment_map, wall_ms);
 	/* Failovers and graphs use monotonic times, which are invalid after a reboot. */
 	if (same_clock) {
 		copy_failovers(m, old, deployment_map, seq_map);
@@ -512,6 +514,7 @@ static void drop_unrelated_history(struct model *m, const struct deployment *d)
 	for (size_t i = 0; i < a->count; i++)
 		past.is_all = past.is_all && a->groups[i].deployment_id == d->id;
 	import_drop(m, &past);
+	deployment_drop_peaks(deployment_get(m, d->id));
 	/* Drops the graphs that the targets inherited from other servers at the same addresses. */
 	for (size_t i = 0; i < d->member_count; i++) {
 		struct node *n = member_at(m, d, i);
@@ -533,6 +536,7 @@ void history_import_resolve(struct model *m, const struct deployment *d)
 		drop_unrelated_history(m, d);
 		return;
 	}
+	import_peaks_link(m, deployment_get(m, d->id));
 	for (size_t i = 0; a && i < a->count; i++) {
 		struct import_group *old_group = &a->groups[i];
 

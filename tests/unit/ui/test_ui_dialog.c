@@ -235,6 +235,28 @@ static void enter_is_held_after_a_change(void **state)
 	assert_typing_confirms(c);
 }
 
+static void alt_key_is_ignored(void **state)
+{
+	world.now += 500;
+	ui_keys(app.ui, (const uint32_t[]){KEYC_ESC, 'b', KEYC_ESC, KEYC_BACKSPACE}, 4);
+	assert_string_equal(app.ui->dialog.typed.text, "");
+	assert_typing_confirms(*state);
+}
+
+static void alt_key_leaves_no_line(void **state)
+{
+	(void)state;
+	options.config.keys = *keymap_builtin();
+	ui_keys(app.ui, (const uint32_t[]){KEYC_ESC}, 1);
+	ui_keys(app.ui, (const uint32_t[]){':', 'n', KEYC_ESC, 'f', 'o'}, 5);
+	assert_null(app.ui->dialog.kind);
+	assert_true(app.ui->lining);
+	assert_string_equal(app.ui->line.prompt.text, "no");
+	ui_keys(app.ui, (const uint32_t[]){KEYC_ESC, '/', 'n', KEYC_ESC, 'f', 'o'}, 6);
+	assert_true(app.ui->prompting);
+	assert_string_equal(app.ui->prompt.text, "no");
+}
+
 #define TEST(test, kind)                                                                           \
 	{                                                                                          \
 #kind "_" #test, test, open_dialog, close_dialog, &(kind)                          \
@@ -249,6 +271,8 @@ int main(void)
 	    IN_EACH_KIND(paste_is_explained),
 	    IN_EACH_KIND(typeahead_is_dropped),
 	    IN_EACH_KIND(wrong_text_is_refused),
+	    IN_EACH_KIND(alt_key_is_ignored),
+	    TEST(alt_key_leaves_no_line, action),
 	    TEST(enter_is_held_after_a_change, action),
 	};
 

@@ -156,6 +156,30 @@ static void history_follows_the_master_through_a_failover(void **state)
 	model_free(w.m);
 }
 
+/* The dead master's last INFO still lists it. */
+static void a_promoted_replica_has_no_master(void **state)
+{
+	struct world w = shown_set();
+	struct view *v = view_new(&node_view);
+
+	(void)state;
+	kill_master(&w);
+	for (int is_promoted = 0; is_promoted <= 1; is_promoted++) {
+		struct view_context c = context(&w);
+
+		c.node_id = id_of(&w, "10.0.0.2", 6379);
+		c.dashboard = false;
+		v->stale = true;
+		char *text = draw_view(v, &c, 80, 200, false);
+
+		assert_int_equal(strstr(text, "its master") == NULL, is_promoted);
+		free(text);
+		promote_first_replica(&w);
+	}
+	view_free(v);
+	model_free(w.m);
+}
+
 static void unwatched_time_is_a_gap(void **state)
 {
 	struct world w = shown_set();
@@ -274,7 +298,7 @@ static void a_sum_that_lacks_masters_is_no_rise(void **state)
 	char *text = draw_fresh(&trends_view, &w, "", 30, 80);
 
 	assert_has(text, "clients     30");
-	assert_lacks(text, "from");
+	assert_lacks(text, " low ");
 	free(text);
 	model_free(w.m);
 }
@@ -353,6 +377,7 @@ int main(void)
 	    cmocka_unit_test(a_narrow_screen_names_the_busiest_and_the_fullest),
 	    cmocka_unit_test(a_silent_master_is_not_zero),
 	    cmocka_unit_test(history_follows_the_master_through_a_failover),
+	    cmocka_unit_test(a_promoted_replica_has_no_master),
 	    cmocka_unit_test(unwatched_time_is_a_gap),
 	    cmocka_unit_test(kept_cells_equal_fresh_ones),
 	    cmocka_unit_test(a_fact_covers_no_figure),
