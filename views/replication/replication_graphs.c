@@ -34,7 +34,7 @@ static void choose(struct choice *choice, const struct node *n, int64_t rank)
 {
 	int at = choice->count;
 
-	if (!n || is_chosen(choice, n))
+	if (is_chosen(choice, n))
 		return;
 	for (; at > 0 && choice->ranks[at - 1] < rank; at--)
 		if (at < choice->most) {
@@ -48,16 +48,34 @@ static void choose(struct choice *choice, const struct node *n, int64_t rank)
 	choice->count = min_int(choice->count + 1, choice->most);
 }
 
-/* The binary magnitude of the lag in seconds, so that similar lags do not keep changing places. */
+static bool has_nothing_to_draw(const struct node *n, const struct time_axis *axis)
+{
+	const struct series_graph graph = {.axis = axis, .series = n->series, .id = SERIES_DELAY};
+
+	return !node_answers(n) && series_graph_is_empty(&graph);
+}
+
+/*
+ * A running replica ranks by the binary magnitude of its lag, so that similar lags do not keep changing places.
+ * Then come the dead, the healthy with 0, and with -1 those that have no graph.
+ */
 static int64_t rank_of(const struct view_context *c, const struct node *n)
 {
+	struct time_axis axis = {0};
 	struct lag lag;
-	int64_t rank = 0;
+	int64_t rank = 1;
 
+	if (!node_answers(n)) {
+		time_axis_include(&axis, c, n);
+		if (has_nothing_to_draw(n, &axis))
+			return -1;
+	}
 	lag_shown_without_trend(c->model, n, &lag);
-	for (int64_t ms = lag.delay_ms; ms >= NOTABLE_MS; ms /= 2)
+	if (lag.delay_ms < NOTABLE_MS)
+		return 0;
+	for (int64_t ms = lag.delay_ms; ms >= NOTABLE_MS && !node_is_down(c->model, n); ms /= 2)
 		rank++;
-	return node_is_down(c->model, n) && n->link.state != LINK_SILENT ? 0 : rank;
+	return rank;
 }
 
 /* The first row of the selection's page, if the replicas are divided into pages of `most`. */
@@ -81,18 +99,14 @@ static void choose_replicas(struct choice *choice, const struct view_context *c,
 			    const struct replication *r)
 {
 	const struct node *selected = replica_at(r, c->model, r->view.list.selected);
+	size_t start = page_start(r, c->model, choice->most);
 
 	for (size_t i = 0; i < r->count; i++) {
-		const struct node *n = replica_at(r, c->model, i);
-		int64_t rank = n ? rank_of(c, n) : 0;
+		const struct node *n = replica_at(r, c->model, (start + i) % r->count);
 
-		if (rank > 0)
-			choose(choice, n, rank);
+		if (n)
+			choose(choice, n, rank_of(c, n));
 	}
-	for (size_t i = page_start(r, c->model, choice->most); i < r->count; i++)
-		choose(choice, replica_at(r, c->model, i), 0);
-	for (size_t i = 0; i < r->count; i++)
-		choose(choice, replica_at(r, c->model, i), 0);
 	if (selected && !is_chosen(choice, selected))
 		choice->nodes[choice->count - 1] = selected;
 }
@@ -135,13 +149,6 @@ static void draw_replicas(const struct pane *p, const struct view_context *c,
 
 		draw_replica(&block, c, nodes[i], axis, shows_axis);
 	}
-}
-
-static bool has_nothing_to_draw(const struct node *n, const struct time_axis *axis)
-{
-	const struct series_graph graph = {.axis = axis, .series = n->series, .id = SERIES_DELAY};
-
-	return !node_answers(n) && series_graph_is_empty(&graph);
 }
 
 void lag_graphs_draw(const struct pane *p, const struct view_context *c,
