@@ -25,6 +25,8 @@
 #define EVENTS_FIRST    6 /* rows for the four events of a failover */
 #define FAILOVER_MIN    45 /* columns */
 #define FAILOVER_MAX    62
+#define LOG_COLUMNS     66 /* for an event with its master's name */
+#define BESIDE_LOG_MIN  44
 #define LOW_ROWS        14
 #define SIDE_COLUMNS    144 /* from which a low screen has its panes side by side */
 #define SPLIT_COLUMNS   180 /* from which a large deployment gets a column of its own */
@@ -156,7 +158,7 @@ static void place_details(struct plan *plan, struct rect area)
 static void place_log(struct plan *plan, struct rect area, bool has_details)
 {
 	enum part beside = has_details ? FAILOVER : has(plan, PLAN) ? PLAN : TRENDS;
-	int width = has_details ? failover_width(area.width) : area.width / 2;
+	int width = has_details ? failover_width(area.width) : clamp(area.width - LOG_COLUMNS, BESIDE_LOG_MIN, area.width / 2);
 	bool has_room = has_details ? area.width >= WIDE_COLUMNS : has(plan, NODE);
 
 	if (!has_room || !has(plan, beside)) {

@@ -13,6 +13,7 @@
 
 #define WIDE_WIDTH      118 /* minimum width for a column of sources */
 #define MILLIS_WIDTH    90  /* minimum width for milliseconds */
+#define ALIGNED_WIDTH   60  /* minimum width for a column of names */
 #define TIME_WIDTH      30  /* minimum width for the time column */
 #define NAME_MIN_WIDTH  15  /* +promoted-slave */
 #define TEXT_MIN_WIDTH  8   /* with less room, the description is omitted */
@@ -280,7 +281,7 @@ static void lay_out(struct drawing *d, struct list *l, int height, int width)
 
 	memcpy(d->columns, all_columns, sizeof(d->columns));
 	d->wide = width >= WIDE_WIDTH;
-	d->name_width = NAME_MIN_WIDTH;
+	d->name_width = width < ALIGNED_WIDTH ? 0 : NAME_MIN_WIDTH;
 	d->has_millis = width >= MILLIS_WIDTH;
 	last = last < l->count ? last : l->count;
 	if (d->wide)

@@ -63,6 +63,7 @@ static void add_replica(struct topo_row *row, const struct view_context *c, cons
 	if (own.health > *worst ||
 	    (is_first_out && own.health == HEALTH_WARNING && *worst == HEALTH_WARNING)) {
 		*worst = own.health;
+		row->tells_of_replica = true;
 		row->state = arena_format(row->texts, "%s %s", name,
 					  own.is_resyncing ? "resyncing" : own.state);
 	}

@@ -44,6 +44,7 @@ struct server_table {
 	const struct topology *topology;
 	int width;
 	int indent, role_x, state_x; /* in a server's row */
+	bool omits_replica;          /* the tree shows that role, and the state needs the room */
 	struct totals totals;        /* what a row's traffic is compared with */
 };
 
@@ -53,6 +54,7 @@ void server_table_lay_out(struct server_table *s, const struct topology *t,
 			  const struct view_context *c, int width);
 /* True if one of the parts shows what that column does. */
 bool server_table_has_column(enum node_column column);
+const char *server_table_role(const struct server_table *s, const struct topo_row *row);
 /* Returns the part of a row's line p that its words may use. */
 struct pane server_table_words(const struct server_table *s, const struct topo_row *row,
 			       const struct pane *p);

@@ -162,6 +162,29 @@ static void add_more_columns(struct server_table *s, const struct more_columns *
 	}
 }
 
+/* Below the rows of masters, a server's name is in the column of theirs. */
+static void align_servers(struct server_table *s)
+{
+	const struct table *table = &s->table;
+
+	if (table->width[PART_SERVER] == 0)
+		return;
+	s->indent = table->x[PART_SERVER] - 4;
+	s->role_x = table->x[PART_SERVER] + table->width[PART_SERVER] + 1;
+	s->state_x = max_int(table->x[PART_FAILOVER], s->role_x + ROLE_WIDTH);
+	s->omits_replica =
+	    table->x[PART_WORDS] + table->width[PART_WORDS] - s->state_x < STATE_WIDTH;
+	if (s->omits_replica)
+		s->state_x = s->role_x;
+}
+
+const char *server_table_role(const struct server_table *s, const struct topo_row *row)
+{
+	bool is_plain = row->depth > 0 && strcmp(row->role_text, role_name(ROLE_REPLICA)) == 0;
+
+	return s->omits_replica && is_plain ? "" : row->role_text;
+}
+
 void server_table_lay_out(struct server_table *s, const struct topology *t,
 			  const struct view_context *c, int width)
 {
@@ -182,6 +205,8 @@ void server_table_lay_out(struct server_table *s, const struct topology *t,
 		if (s->columns[i].sort == (int)t->order + 1)
 			s->table.sorted = &s->columns[i];
 	table_layout(&s->table, &(struct list){0}, 1, width);
+	if (t->form == FORM_FOLDED && !t->is_fleet)
+		align_servers(s);
 	s->totals =
 	    t->is_fleet ? (struct totals){.traffic_scale = t->traffic_scale} : totals_now(c);
 }
@@ -211,7 +236,8 @@ struct pane server_table_words(const struct server_table *s, const struct topo_r
 {
 	const struct table *table = &s->table;
 	enum table_part own = s->topology->is_fleet ? PART_LAST_WORDS : PART_WORDS;
-	int x = max_int(s->state_x, s->role_x + text_width(row->role_text) + 1), end = s->width - 1;
+	int role = text_width(server_table_role(s, row));
+	int x = max_int(s->state_x, s->role_x + role + (role > 0)), end = s->width - 1;
 
 	if (row->is_folded && has_no_figures(row)) {
 		x = table->x[PART_FAILOVER] + table->width[PART_FAILOVER] + 1;

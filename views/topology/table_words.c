@@ -203,7 +203,10 @@ static bool may_displace(const struct topology *t, const struct topo_row *row, e
 {
 	if (t->fits_all_servers && room >= STATE_LEAST)
 		return false;
-	if (row->kind == ROW_NODE ? t->replica_rows > 0 : row->lists_replicas && !row->state[0])
+	bool is_minor = row->kind == ROW_NODE || row->tells_of_replica ||
+			(row->lists_replicas && !row->state[0]);
+
+	if (t->replica_rows > 0 && is_minor)
 		return need == NEED_URGENT;
 	return need > NEED_SPARE_ROW;
 }

@@ -84,6 +84,7 @@ struct topo_row {
 	struct lag_cells lag;
 	const char **cells; /* the list of servers: a text for each of topology.more */
 	bool can_fold, is_folded;
+	bool tells_of_replica; /* a folded group: its state is a replica's */
 	bool lists_replicas; /* a folded group: they follow, and say themselves what is wrong with them */
 	bool is_closed; /* a group in that list */
 	/* A folded group has its master's numbers, and the longest lag. */

@@ -10,7 +10,6 @@
 #include "model/logins.h"
 
 #define NOTE_ROWS   2  /* kept free, so that the notes of an incident move no pane */
-#define ROLE_COLUMNS 10 /* puts a state in the column of the masters' failover */
 #define TITLED_FROM 16 /* rows */
 
 struct drawing {
@@ -61,7 +60,7 @@ static void draw_node(const struct server_table *s, const struct view_context *c
 	addr_draw(p, 0, x, s->role_x - 1 - x, row->stale && row->health < HEALTH_WARNING ? STYLE_STALE : STYLE_STRONG, row->name);
 	if (!s->topology->more.hide_words)
 		pane_text(p, 0, s->role_x, -1, row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role),
-			  row->role_text);
+			  server_table_role(s, row));
 	draw_letter(p, 0, 0, row);
 	draw_words_and_figures(s, c, row, p);
 	if (row->health >= HEALTH_WARNING)
@@ -302,21 +301,10 @@ static void write_order(struct topology *t, const struct view_context *c, const 
 		    glyph_text(p->screen, table_order_descends(t) ? GLYPH_MORE_DOWN : GLYPH_MORE_UP));
 }
 
-/* Below the rows of masters, a server's name is in the column of theirs. */
-static void lay_out(struct server_table *s, const struct topology *t, const struct view_context *c, int width)
-{
-	server_table_lay_out(s, t, c, width);
-	if (t->form != FORM_FOLDED || t->is_fleet || s->table.width[PART_SERVER] == 0)
-		return;
-	s->indent = s->table.x[PART_SERVER] - 4;
-	s->role_x = s->table.x[PART_SERVER] + s->table.width[PART_SERVER] + 1;
-	s->state_x = s->role_x + ROLE_COLUMNS;
-}
-
 static void rebuild_with_words(struct topology *t, struct server_table *s, const struct view_context *c, const struct pane *rows)
 {
 	view_rebuild(&t->view, c);
-	lay_out(s, t, c, rows->width);
+	server_table_lay_out(s, t, c, rows->width);
 	table_words_add_rows(t, s, c, rows);
 }
 
@@ -359,7 +347,7 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 		view_say(&in, STYLE_DIM, v->filter[0] ? "nothing matches the filter" : "no answer yet");
 		return;
 	}
-	lay_out(&d.layout, t, c, in.width);
+	server_table_lay_out(&d.layout, t, c, in.width);
 	if (!t->has_word_rows && !t->more.hide_words)
 		add_words(t, &d.layout, c, &rows);
 	t->has_word_rows = true;
