@@ -290,6 +290,7 @@ UNIT_TESTS += \
 	tests/unit/ui/test_ui_dialog \
 	tests/unit/ui/test_ui_line \
 	tests/unit/views/agreement/test_agreement_view \
+	tests/unit/views/dashboard/test_blank_rows \
 	tests/unit/views/dashboard/test_dashboard \
 	tests/unit/views/dashboard/test_trend_spans \
 	tests/unit/views/dashboard/test_trends \
