@@ -732,7 +732,7 @@ static void add_gap(const struct incident_scope *s, const struct event *e,
 		incident_fact_add(out, fact, "not watched for %s", length);
 	else
 		incident_fact_add(out, fact, "no host answered redoubt for %s%s", length,
-				  fact.is_open ? ", not over" : "");
+				  fact.is_open ? " (ongoing)" : "");
 }
 
 /* A restart from before the first poll has no event of its own. */

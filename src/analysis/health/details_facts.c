@@ -26,13 +26,13 @@ static void peers_maxclients(const struct detail *d)
 	WRITE(d, "%s", peer_limit_text(d->m, d->n, LIMIT_MAXCLIENTS, text));
 }
 
-/* Writes "40 here, 200 on the replicas", if their limit is higher. */
+/* Writes "40 on this server, 200 on the replicas", if their limit is higher. */
 static void add_limit(const struct detail *d, enum server_limit limit, const char *own)
 {
 	char theirs[PEER_LIMIT_BYTES];
 
 	if (peer_limit_text(d->m, d->n, limit, theirs)[0])
-		ADD_FACT(d, "%s here, %s", own, theirs);
+		ADD_FACT(d, "%s on this server, %s", own, theirs);
 }
 
 static void add_blocked_clients(const struct detail *d)
@@ -97,7 +97,7 @@ static void lag_facts(const struct detail *d)
 
 	if (master && master->info.master_repl_offset > f->slave_repl_offset &&
 	    f->slave_repl_offset != FACT_UNKNOWN)
-		ADD_FACT(d, "%s not applied",
+		ADD_FACT(d, "%s of writes not applied yet",
 			 units_bytes(master->info.master_repl_offset - f->slave_repl_offset, sent));
 	if (f->master_last_io_s >= 0)
 		ADD_FACT(d, "last data from its master %lld s ago", (long long)f->master_last_io_s);

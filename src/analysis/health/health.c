@@ -286,6 +286,8 @@ void health_node(const struct model *m, const struct node *n, int64_t now_ms, st
 
 static void find_members(const struct model *m, const struct group *g, int64_t now_ms, struct problems *list)
 {
+	const struct node *master = model_node(m, g->master_id);
+	bool lacks_master = master && node_is_unresponsive(master);
 	size_t online = 0, replicas = 0;
 	struct expectation expected = NO_EXPECTATION;
 	FOR_EACH_MEMBER(n, m, g) {
@@ -302,7 +304,8 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 		problems_free(&of_node);
 		bool is_master = node_is_master_of(m, n, g);
 		replicas += !is_master;
-		online += !is_master && worst <= HEALTH_UNKNOWN; /* one that was not polled yet may be well */
+		/* One that was not polled yet may be well. So is one that only has no master to reach. */
+		online += !is_master && (worst <= HEALTH_UNKNOWN || (lacks_master && node_answers(n)));
 	}
 	if (replicas > 0 && online == 0)
 		problem_expect(m, problem_add(list, PROBLEM_NO_HEALTHY_REPLICA, NULL, 0), expected);

@@ -594,5 +594,5 @@ void outage_describe(const struct model *m, const struct outage *o,
 	text_append(out, OUTAGE_TEXT_BYTES, "%s for %s%s%s", labels[o->kind],
 		    o->may_be_longer ? "at least " : "",
 		    units_duration(o->to_ms - o->from_ms - partial_ms, length),
-		    o->is_ongoing ? ", not over" : "");
+		    o->is_ongoing ? " (ongoing)" : "");
 }

@@ -215,17 +215,20 @@ static void add_servers(const struct root_cause *c, char *out)
 {
 	const size_t counts[] = {c->masters, c->old_masters, c->replicas, c->sentinels};
 	static const char *const roles[] = {"master", "old master", "replica", "Sentinel"};
+	static const char *const articles[] = {"the", "the", "a", "a"};
 	size_t listed = 0;
 
 	if (c->servers > c->masters + c->old_masters + c->replicas + c->sentinels) {
-		ADD(out, " (%zu server%s)", c->servers, c->servers > 1 ? "s" : "");
+		ADD(out, " (affects %zu server%s)", c->servers, c->servers > 1 ? "s" : "");
 		return;
 	}
 
 	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++)
-		if (counts[i] > 0)
-			ADD(out, "%s%zu %s%s", listed++ == 0 ? " (" : ", ", counts[i], roles[i],
-			    counts[i] > 1 ? "s" : "");
+		if (counts[i] > 0 && c->servers == 1)
+			ADD(out, " (%s %s)", articles[i], roles[i]);
+		else if (counts[i] > 0)
+			ADD(out, "%s%zu %s%s", listed++ == 0 ? " (affects " : ", ", counts[i],
+			    roles[i], counts[i] > 1 ? "s" : "");
 	ADD(out, "%s", listed > 0 ? ")" : "");
 }
 

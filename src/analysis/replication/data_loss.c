@@ -239,7 +239,7 @@ static void write_summary(const struct model *m, const struct group *g, const st
 	append_total(&g->loss, out, size);
 	text_append(out, size, ": %s",
 		    was_detached(m, g, r) ? "only a second master had them"
-		    : !r->is_restart      ? "new master did not have them"
+		    : !r->is_restart      ? "the new master never got them"
 		    : dump_is_intact(m, g)
 			? "restarted with appendonly yes, dump.rdb was not loaded"
 			: "master restarted without them");

@@ -177,7 +177,8 @@ void failover_outcome_text(const struct failover_record *f, char *out, size_t si
 		 failover_replaced_ms(f) != 0)
 		text_format(out, size, "%s was promoted", f->new_master);
 	else if (f->endpoints == FOLLOW_PENDING)
-		text_format(out, size, "endpoint has not followed, %s is master", f->new_master);
+		text_format(out, size, "%s is master, but the endpoint does not lead to it",
+			    f->new_master);
 	else if (f->step_ms[STEP_ENDED] != 0)
 		text_format(out, size, "ended, %s is master%s%s",
 			    f->new_master[0] != '\0' ? f->new_master : "(unknown)",

@@ -76,9 +76,9 @@ static void healthy_deployment_has_a_status(void **state)
 static void dead_master_has_one_age_and_is_no_replica(void **state)
 {
 	(void)state;
-	READS(snapshot_of("hosts/kubernetes", 0), "15 s", "(1 old master, 1 Sentinel)",
+	READS(snapshot_of("hosts/kubernetes", 0), "15 s", "1 old master, 1 Sentinel)",
 	      "old master  down");
-	READS(snapshot_of("hosts/ipv4", 0), "14 s", "(1 old master, 1 replica)");
+	READS(snapshot_of("hosts/ipv4", 0), "14 s", "1 old master, 1 replica)");
 }
 
 static void only_commands_exceed_the_terminal(void **state)
