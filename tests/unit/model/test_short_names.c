@@ -218,6 +218,32 @@ static void host_names_replace_addresses(void **state)
 	world_end(&w);
 }
 
+static void dialog_keeps_an_address_whose_name_is_ambiguous(void **state)
+{
+	const struct host_set h = {{"10.0.0.1", "10.0.0.2", "10.0.0.3"}};
+	struct world w = world_on_hosts(&h);
+	uint32_t deployment_id = only_deployment(&w)->id;
+	static const struct sheet dialog = {.summary.from = "10.0.0.1:6379 (master)"};
+	static struct sheet s;
+
+	(void)state;
+	name_host(&w, h.names[0], "db1.prod.example.com");
+	name_host(&w, h.names[1], "db2.prod.example.com");
+	target_host(&w, "10.9.0.1", 6379);
+	s = dialog;
+	sheet_use_short_names(&s, w.m, deployment_id);
+	assert_string_equal(s.summary.from, "db1 (master)");
+	assert_false(s.has_ambiguous_name);
+
+	name_host(&w, "10.9.0.1", "db1.test.example.com");
+	assert_string_equal(name_at(&w, "10.9.0.1", 6379), "db1");
+	s = dialog;
+	sheet_use_short_names(&s, w.m, deployment_id);
+	assert_true(s.has_ambiguous_name);
+	assert_string_equal(s.lines[0].text, "db1 is 10.0.0.1:6379");
+	world_end(&w);
+}
+
 /* Pacemaker gives the replicas the name of a promoted server, which older texts have by address. */
 static void address_keeps_its_name_when_replicas_use_the_name(void **state)
 {
@@ -272,6 +298,7 @@ int main(void)
 	    cmocka_unit_test(names_stay_while_members_come_and_go),
 	    cmocka_unit_test(names_that_spell_the_address_are_useless),
 	    cmocka_unit_test(host_names_replace_addresses),
+	    cmocka_unit_test(dialog_keeps_an_address_whose_name_is_ambiguous),
 	    cmocka_unit_test(address_keeps_its_name_when_replicas_use_the_name),
 	    cmocka_unit_test(given_names_win_over_host_names),
 	};
