@@ -49,19 +49,18 @@
 	PROBLEM(id, .name = "no-contact", .event = EVENT_NO_CONTACT,                               \
 		.category = CATEGORY_NO_CONTACT, .state = "NO CONTACT", .alert = ALERT_UNKNOWN,    \
 		.health = HEALTH_UNKNOWN, .ready = READY_UNKNOWN, __VA_ARGS__)
-CONTACT_PROBLEM(
-    NO_CONTACT,
-    .words =
-	"redoubt's network or the whole deployment is down: none of {count} servers answers{for}",
-    .line = "redoubt's network or the whole deployment is down: none of {count} servers "
-	    "answers{for}, so their "
-	    "state is unknown",
-    .brief = "redoubt's network or all servers are down{for}", .todo = UNCONFIRMED)
+CONTACT_PROBLEM(NO_CONTACT,
+		.words = "redoubt's network or the whole deployment is down: none of {count} "
+			 "servers has answered{for}",
+		.line = "redoubt's network or the whole deployment is down: none of {count} "
+			"servers has answered{for}",
+		.brief = "redoubt's network or all servers are down{for}", .todo = UNCONFIRMED)
 CONTACT_PROBLEM(
     NO_CONTACT_WITH_HOST,
-    .words = "redoubt's network or the servers' host is down: none of {count} servers answers{for}",
-    .line = "redoubt's network or the servers' host is down: none of {count} servers answers{for}, "
-	    "so their state is unknown",
+    .words =
+	"redoubt's network or the servers' host is down: none of {count} servers has answered{for}",
+    .line =
+	"redoubt's network or the servers' host is down: none of {count} servers has answered{for}",
     .brief = "redoubt's network or the servers' host is down{for}", .todo = UNCONFIRMED)
 CONTACT_PROBLEM(RECONNECTING, .words = "redoubt is reconnecting to the servers",
 		.line = "redoubt is reconnecting to the servers")
@@ -207,7 +206,7 @@ PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .is_repairable = true, .state 
 #include "analysis/health/problem_kinds_clients.h"
 #undef PROBLEMS_OF_SCRIPTS
 REFUSAL(BLOCKED, .name = "blocked", .state = "NO SERVICE",
-	.words = "serves no client{age}: {refusal}[: {todo}]",
+	.words = "serves no client{for}: {refusal}[: {todo}]",
 	.line = "{node} serves no client{for}: {refusal}", .brief = "{node} serves no client{for}",
 	.todo = "`SCRIPT KILL` or FUNCTION KILL[{in full}; if UNKILLABLE, stop its service]",
 	.action = "stop-script", .remedies = {REMEDY_STOP_SCRIPT, REMEDY_STOP})
@@ -216,22 +215,22 @@ REFUSAL(LOADING, .name = "loading", .state = "NO SERVICE", .words = "loading[ {p
 	.brief = "{node} is loading[: {progress}]", .family = FAMILY_REPLICATION,
 	.evidence = EVIDENCE_LOADING)
 REFUSAL(OUT_OF_MEMORY, .name = "out-of-memory", .state = "NO WRITES",
-	.words = "refuses writes{age}: {refusal}[: {todo}]",
+	.words = "refuses writes{for}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}", .brief = "{node} is out of memory{for}",
 	.todo = MORE_MEMORY, MEMORY_CAUSES, .evidence = EVIDENCE_MEMORY,
 	.remedies = {REMEDY_MEMKEYS, REMEDY_SET_MAXMEMORY})
 REFUSAL(BUS_FILLS_MEMORY, .name = "out-of-memory", .state = "NO WRITES",
-	.words = "refuses writes{age}: cluster bus buffers fill its memory[: {todo}]",
+	.words = "refuses writes{for}: cluster bus buffers fill its memory[: {todo}]",
 	.line = "{node} refuses writes{for}: cluster bus buffers fill its memory",
 	.brief = "bus buffers fill {node}{for}", .todo = LIMIT_BUS,
 	.remedies = {REMEDY_CLUSTER_LINKS, REMEDY_BUS_LIMIT})
 REFUSAL(CANNOT_SAVE, .name = "cannot-save", .state = "NO WRITES",
-	.words = "refuses writes{age}: {refusal}[: {todo}]",
+	.words = "refuses writes{for}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}", .brief = "{node} cannot save to disk",
 	.todo = "{cure}[{in full} ({disk facts})]", .evidence = EVIDENCE_PERSISTENCE,
 	.remedies = {REMEDY_DISK, REMEDY_SAVE})
 REFUSAL(REPLICAS_FEW, .name = "replicas-few", .is_repairable = true, .state = "NO WRITES",
-	.words = "refuses writes{age}: {refusal}[: {todo}]",
+	.words = "refuses writes{for}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}",
 	.brief = "{node} has too few replicas{for}", .todo = "bring a replica in sync, or add one",
 	.relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_REPLICAS,
@@ -242,7 +241,7 @@ REFUSAL(PAUSED, .name = "paused", .is_repairable = true, .state = "PAUSED",
 	.todo = "{cure}", .action = "fix", .evidence = EVIDENCE_CONNECTIONS,
 	.remedies = {REMEDY_CLIENT_LIST})
 REFUSAL(FULL, .name = "full", .state = "FULL",
-	.words = "refuses new clients{age}: {refusal}[: {todo}]",
+	.words = "refuses new clients{for}: {refusal}[: {todo}]",
 	.line = "{node} refuses new clients{for}: {refusal}",
 	.brief = "{node} has reached maxclients", .causes = {PROBLEM_LEAK},
 	.todo = "raise maxclients[{in full} ({connection facts})| ({their maxclients})]",
@@ -273,7 +272,7 @@ NODE_CRITICAL(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true,
 NODE_WARNING(
     ANNOUNCES_OLD, .name = "announces-old-address", .is_logged = true, .affects_clients = true,
     .words =
-	"runs at {real host}, but sends clients to {own host}, where it does not answer[; {todo}]",
+	"sends clients to {own host}, where it does not answer; it runs at {real host}[; {todo}]",
     .brief = "announces its old address",
     .todo = "[{in full}connect to {real host}, and run `CONFIG SET cluster-announce-ip "
 	    "{real host}`|set cluster-announce-ip to {real host}]",
@@ -292,8 +291,8 @@ NODE_DATA_LOSS(
 NODE_DATA_LOSS(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	       .state = "TWO MASTERS",
 	       .words = "is {second or old} master{for}: redoubt copies its writes",
-	       .line = "{node}{back} accepts writes, which redoubt copies[ ({bytes})]: {other} is "
-		       "master[ ({demotion})]",
+	       .line = "{node}{back} accepts writes although {other} is master; redoubt copies its "
+		       "writes[ ({bytes})][; {demotion}]",
 	       .brief = "{node} is a second master; redoubt copies its writes",
 	       .relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_ROLES)
 NODE_DATA_LOSS(
@@ -306,9 +305,8 @@ NODE_DATA_LOSS(
 PROBLEM(SPLIT_BRAIN, .name = "split-brain", .is_repairable = true, .event = EVENT_DISAGREEMENT,
 	.state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
 	.words = "split brain: {agreement}",
-	.line =
-	    "[" NAME_REPLICA
-	    "|two masters{for}: {node}, but {count} of {of} Sentinels report {other}|{agreement}]",
+	.line = "[" NAME_REPLICA "|two masters{for}: {count} of {of} Sentinels {names|name} "
+				 "{other} instead of {node}|{agreement}]",
 	.brief = "[" NAME_REPLICA "|two masters: {node} and {other}|the Sentinels disagree]",
 	.relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_ROLES)
 PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .category = CATEGORY_DATA_LOST,
@@ -459,7 +457,7 @@ PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL
 	.means = {"no automatic failover", "a vote is missing"},
 	.words =
 	    "[{means}: ][the master has a new address, {other}, which Sentinels do not know|no "
-	    "Sentinel reaches {node}, which answers us][, so {undiscoverable}][. {todo}]",
+	    "Sentinel reaches {node}, although redoubt does][, so {undiscoverable}][. {todo}]",
 	.todo = "[Point the Sentinels at {other}]", .relation = RELATION_SYMPTOM,
 	.evidence = EVIDENCE_SENTINELS, .facts = "{replica beside}")
 PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .is_logged = true, .health = HEALTH_WARNING,
@@ -656,7 +654,7 @@ NODE_WARNING(OUT_OF_REACH, .name = "out-of-reach",
 NODE_WARNING(WRONG_WAY, .name = "wrong-way", .words = "this address leads to {other}",
 	     .remedies = {REMEDY_OWN_SETTINGS})
 NODE_PROBLEM(NOT_ASKED, .name = "not-asked", .health = HEALTH_UNKNOWN, .words = "{link}")
-NODE_PROBLEM(NO_INFO, .name = "no-info", .health = HEALTH_UNKNOWN, .words = "no INFO yet")
+NODE_PROBLEM(NO_INFO, .name = "no-info", .health = HEALTH_UNKNOWN, .words = "has sent no INFO yet")
 NODE_WARNING(NO_INFO_AGAIN, .name = "no-info-again", .words = "connected again, no INFO yet",
 	     .family = FAMILY_DOWN)
 NODE_WARNING(LATE, .name = "late", .affects_clients = true, .words = "no reply for {time}",
@@ -687,8 +685,9 @@ NODE_CRITICAL(CALLED_DOWN, .name = "called-down", .is_repairable = true,
 	      .family = FAMILY_DOWN, .relation = RELATION_SYMPTOM, .evidence = EVIDENCE_PEER_FLAGS)
 NODE_WARNING(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSED,
 	     .words = "{denied}", .line = "{kind of} {node}: {denied}")
-NODE_WARNING(IN_TILT, .name = "tilt", .event = EVENT_TILT, .words = "TILT: does not act",
-	     .brief = "is in TILT mode", .evidence = EVIDENCE_TILT)
+NODE_WARNING(IN_TILT, .name = "tilt", .event = EVENT_TILT,
+	     .words = "is in TILT mode, and starts no failover", .brief = "is in TILT mode",
+	     .evidence = EVIDENCE_TILT)
 NODE_WARNING(WATCHES_NOBODY, .name = "watches-nobody", .words = "watches no master[. {todo}]",
 	     .todo = "SENTINEL MONITOR a master, or stop it", .remedies = {REMEDY_CONFIG_FILE})
 NODE_WARNING(NO_EVENTS, .name = "no-events", .words = "sends no events: {event reason}",
@@ -817,7 +816,7 @@ NODE_WARNING(NEARLY_FULL, .name = "nearly-full", .words = "{refusal}",
 NODE_CRITICAL(BEHIND, .name = "behind", .words = "lag {bytes}", .family = FAMILY_REPLICATION,
 	      .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_OFFSETS)
 NODE_WARNING(RESYNC_AHEAD, .name = "resync-ahead",
-	     .words = "full resync [unless it reconnects in {left}|when it reconnects]",
+	     .words = "needs a full resync [unless it reconnects in {left}|when it reconnects]",
 	     .brief = "full resync [risk in {left}|due]", .family = FAMILY_REPLICATION,
 	     .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_OFFSETS)
 NODE_WARNING(RESYNC_RISK, .name = "resync-risk",
@@ -865,7 +864,7 @@ PROBLEM(BUS_UNUSED, .name = "not-joined", .is_logged = true, .health = HEALTH_WA
 	.words = "{node} knows no other node[; {todo}]", .brief = "{node} knows no other node",
 	.todo = "CLUSTER MEET the other nodes[{in full}; that needs bus port {count}]")
 NODE_WARNING(ENTRY_REPLACED, .name = "stale-entry", .event = EVENT_LINK_LOST,
-	     .words = "down{age}: a stale entry, as a new server has joined since",
+	     .words = "down{age}: a stale entry, because a new server has replaced it",
 	     .brief = "is a stale entry", .evidence = EVIDENCE_CLUSTER_NODES)
 NODE_WARNING(
     ENTRY_PHANTOM, .name = "stale-entry", .is_logged = true,
@@ -914,10 +913,10 @@ PROBLEM(LOOKUPS_BLOCK, .name = "sentinels-tilt", .ready = READY_NO,
 PROBLEM(NO_SENTINEL, .name = "no-sentinel", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "no Sentinel is up", .line = "{of} of {of} Sentinels are down",
 	.relation = RELATION_SYMPTOM)
-PROBLEM(
-    SENTINELS_TILT, .name = "sentinels-tilt", .ready = READY_DOUBTFUL,
-    .words = "{count} {Sentinel|Sentinels} in TILT after a hang or a jump of the clock: cannot act",
-    .line = "{count} of {of} Sentinels pause for 30 s after a hang or a jump of the clock")
+PROBLEM(SENTINELS_TILT, .name = "sentinels-tilt", .ready = READY_DOUBTFUL,
+	.words = "{count} {Sentinel is|Sentinels are} in TILT mode after a hang or a clock jump, "
+		 "and cannot fail over",
+	.line = "{count} of {of} Sentinels pause for 30 s after a hang or a jump of the clock")
 PROBLEM(SENTINELS_UNKNOWN, .name = "sentinels-unknown", .ready = READY_UNKNOWN,
 	.words = "redoubt is rejected by {count} of {of} Sentinels", .evidence = EVIDENCE_SENTINELS)
 PROBLEM(SENTINELS_FEW, .name = "sentinels-few", .ready = READY_DOUBTFUL,
@@ -1017,7 +1016,7 @@ PROBLEM(VOTES_FEW, .name = "votes-few", .ready = READY_NO,
 PROBLEM(
     LAST_FAILED, .name = "last-failed", .ready = READY_DOUBTFUL,
     .words = "the last failover started {time} ago and failed: no automatic one for another {left}",
-    .line = "the last one failed, the next can start in {left}")
+    .line = "the last attempt failed; the next can start in {left}")
 PROBLEM(LAST_FAILED_HERE, .name = "last-failed-here",
 	.words = "the last failover failed {time} ago: [{several} Sentinels start|Sentinel {node} "
 		 "starts] no other one for "

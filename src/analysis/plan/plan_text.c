@@ -178,16 +178,17 @@ static void describe_off(const struct format_ctx *s, const struct plan_step *ste
 	char files[COPY_TEXT_BYTES];
 	struct copy copy;
 
-	PUT(out, "if off: ");
+	PUT(out, "if %s off, ", step->server_count > 1 ? "they are" : "it is");
 	if (n && step->server_count == 1) {
 		copy = copy_of(s->m, n);
-		ADD(out, "only its files count: %s", copy_restart_text(&copy, s->now_ms, files));
+		ADD(out, "only the data on its disk is left (%s)",
+		    copy_restart_text(&copy, s->now_ms, files));
 	} else if (n) {
-		ADD(out, "only their files count");
+		ADD(out, "only the data on their disks is left");
 	} else if (step->servers[0].fallback_id != 0) {
 		ADD(out, "%s can become master", NAME(s, step->servers[0].fallback_id));
 	} else {
-		ADD(out, "the recovery continues on this side");
+		ADD(out, "the recovery continues with the reachable servers");
 	}
 }
 
@@ -214,15 +215,18 @@ static void describe_relation(const struct format_ctx *s, const struct plan_serv
 
 	if (is_outage && answer == ANSWER_SAME)
 		PUT(out,
-		    "if same: the plan compares %s with %s, backs up first, and keeps one master",
+		    "if they are the same deployment, the plan compares %s with %s, backs up "
+		    "first, and keeps one master",
 		    NAME(s, question->target_id), NAME(s, question->fallback_id));
 	else if (is_outage)
-		PUT(out, "if separate: %s becomes this group's master, and %s stays as it is",
+		PUT(out,
+		    "if they are separate, %s becomes this group's master, and %s stays as it is",
 		    NAME(s, question->fallback_id), NAME(s, question->target_id));
 	else if (answer == ANSWER_SAME)
-		PUT(out, "if same: redoubt plans for both together; no server changes yet");
+		PUT(out, "if they are the same deployment, redoubt plans for both together; no "
+			 "server changes yet");
 	else
-		PUT(out, "if separate: each keeps its master, and gets its own plan");
+		PUT(out, "if they are separate, each keeps its master, and gets its own plan");
 }
 
 static void describe_answer(const struct format_ctx *s, const struct plan_step *step,
@@ -241,35 +245,37 @@ static void describe_answer(const struct format_ctx *s, const struct plan_step *
 		return;
 	}
 	if (answer == ANSWER_CONFIGURED || answer == ANSWER_INTENDED) {
-		PUT(out, "if %s: redoubt takes your word, and changes no %s", answer_name(answer),
-		    answer == ANSWER_CONFIGURED ? "file" : "setting");
+		PUT(out, "if you answer \"%s\", redoubt accepts that, and changes no %s",
+		    answer_name(answer), answer == ANSWER_CONFIGURED ? "file" : "setting");
 		return;
 	}
 	if (answer == ANSWER_ONLY) {
-		PUT(out, "if only: the plan offers to lower min-replicas-to-write");
+		PUT(out,
+		    "if it is the only master, the plan offers to lower min-replicas-to-write");
 		return;
 	}
 	describe_losses(s, step, true, loss);
 	if (answer != ANSWER_GONE) {
-		PUT(out, "if %s: a resync may overwrite %s",
-		    answer == ANSWER_SAVED ? "saved" : "given up",
-		    loss[0] && step->server_count == 1 ? loss : "the data");
+		PUT(out, "once you answer \"%s\", the next steps may overwrite %s",
+		    answer_name(answer), loss[0] && step->server_count == 1 ? loss : "the data");
 		return;
 	}
 	if (step->server_count == 1 &&
 	    node_is_unproven_master(s->m, model_node(s->m, first->node_id))) {
-		PUT(out, "if gone: lose any data on %s; its replicas have none",
+		PUT(out, "if %s is gone for good, all its data is lost: its replicas have none",
 		    NAME(s, first->node_id));
 		return;
 	}
 	if (loss[0] && step->server_count > 1) {
-		PUT(out, "if gone: lose %s", loss);
+		PUT(out, "if they are gone for good, you lose %s", loss);
 		return;
 	}
 	if (first->fallback_id != 0 && step->server_count == 1)
-		PUT(out, "if gone: continue with %s", NAME(s, first->fallback_id));
+		PUT(out, "if it is gone for good, continue with %s", NAME(s, first->fallback_id));
 	else
-		PUT(out, "if gone: continue without %s", step->server_count > 1 ? "them" : "it");
+		PUT(out, "%s",
+		    step->server_count > 1 ? "if they are gone for good, continue without them"
+					   : "if it is gone for good, continue without it");
 	ADD(out, "%s%s", loss[0] ? ", and lose " : "", loss);
 	holder = loss[0] && step->server_count == 1 ? find_other_holder(s->m, first) : NULL;
 	if (holder)
@@ -344,7 +350,7 @@ static void describe_fix(const struct format_ctx *s, const struct plan_step *ste
 	write_fix(&brief, step, out->brief);
 	if (s->names && switchover_helps(s, step)) {
 		ADD(out->text, ", or press f to switch over");
-		ADD(out->brief, ", or press f");
+		ADD(out->brief, ", or switch over (f)");
 	}
 	brief.with_todo = false;
 	problem_format(&brief, &step->about, SCOPE_NAME, NULL, out->reason, sizeof(out->reason));
@@ -452,13 +458,13 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 	}
 	if (!copy_needs_choice(&theirs.survives, &ours.survives) || answer_of(n) == ANSWER_DISCARD)
 		return;
-	PUT(out->reason, "the replication history does not order ");
+	PUT(out->reason, "redoubt cannot tell which is newer: ");
 	if (step->server_count == 1)
 		ADD(out->reason, "this copy");
 	else
 		ADD(out->reason, "the copy of %s", NAME(s, n->id));
 	ADD(out->reason,
-	    " and that of %s. To keep this one instead, back up %s and type :answer %s discard",
+	    " or that of %s. To keep this one instead, back up %s and type :answer %s discard",
 	    NAME(s, other->id), NAME(s, other->id), NAME(s, other->id));
 }
 
@@ -549,7 +555,8 @@ bool plan_step_keeps_files(const struct plan_step *step)
 static void mention_kept_files(const struct plan_step *step, struct plan_text *out)
 {
 	if (plan_step_keeps_files(step))
-		ADD(out->text, "; keep %s files first", step->server_count > 1 ? "their" : "its");
+		ADD(out->text, "; back up %s data files first",
+		    step->server_count > 1 ? "their" : "its");
 }
 
 /* Returns the first server that the step starts, and whose files a backup would replace. */
