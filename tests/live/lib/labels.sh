@@ -27,7 +27,7 @@ GRACEFUL='\[graceful\]' IMMEDIATE='\[immediate\]' COORDINATED='\[COORDINATED\]' 
 PERMITTED='[^t] permitted|permission +yes' # the permission checks have passed
 DETAILS='Ctrl-O summary'     # the dialog shows its commands and details
 SELECTED='selected by you'   # the operator chose the candidate
-RESCUE='be quick'            # the master is empty, and a replica is not
+RESCUE='urgent'              # the master is empty, and a replica is not
 SPLIT_BRAIN='TWO MASTERS'
 MASTER_HANGS='master hangs'
 STILL_LINKED='still linked'

@@ -57,7 +57,7 @@ static void timeout_of_all_servers_is_not_reported_as_outage(void **state)
 	(void)state;
 	assert_string_equal(line_of(&w).state, "NO CONTACT");
 	assert_int_equal(line_of(&w).health, HEALTH_UNKNOWN);
-	assert_has(line_of(&w).text, "none of 6 servers answers for 23 s");
+	assert_has(line_of(&w).text, "none of 6 servers has answered for 23 s");
 	health_node(w.m, node_at(&w, 21001), w.now, &row);
 	assert_int_equal(row.health, HEALTH_UNKNOWN);
 	readiness_of(w.m, group_of(&w, 21001), w.now, &ready);

@@ -75,7 +75,7 @@ static void backup_of_two_servers_names_the_unordered_copy(void **state)
 	(void)state;
 	stage(&o,
 	      STALE_REPLICA "cut-off db2; restart db1 files=none; wait 2; write db1 20; wait 15");
-	assert_has(printed_plan(&o.w), "does not order the copy of 10.0.0.1:7001 and that of");
+	assert_has(printed_plan(&o.w), "which is newer: the copy of 10.0.0.1:7001 or that of");
 	world_end(&o.w);
 }
 
@@ -89,7 +89,7 @@ static void server_without_a_known_role_is_no_dead_master(void **state)
 		  "watch; wait 10; answer db1 db3 gone; wait 3");
 	assert_null(strstr(headline_in(&o.w).text, "masters"));
 	assert_true(restart_retirement_warning(o.w.m, outage_node(&o, 2), warning));
-	assert_has(warning, "may return as a master");
+	assert_has(warning, "may return as a second master");
 	stage(&o, "send db2 REPLICAOF NO ONE; wait 10");
 	assert_int_equal(headline_in(&o.w).health, HEALTH_WARNING);
 	assert_null(strstr(headline_in(&o.w).effect, "fail"));

@@ -26,7 +26,7 @@ static void replicate_assigns_a_spare_replica(void **state)
 	assert_string_equal(a->sheet.command, "CLUSTER REPLICATE " CID1);
 	assert_string_equal(a->sheet.target, "127.0.0.1:7004  (replica)");
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:7004");
-	assert_true(has_line(a, "for what", "127.0.0.1:7001 has no replica"));
+	assert_true(has_line(a, "purpose", "127.0.0.1:7001 has no replica"));
 	assert_true(has_line(a, "taken from", "127.0.0.1:7002, which keeps 1 replica"));
 	assert_true(has_line(a, "full resync", "it drops its data"));
 	sent(a, &w);
@@ -281,7 +281,7 @@ static void meet_rejoins_isolated_nodes_one_by_one(void **state)
 		lists_only_itself(&w, port);
 	struct action *a = open_on(&w, &action_meet, 7002);
 	assert_string_equal(a->sheet.target, "127.0.0.1:7001  (master)");
-	assert_true(has_line(a, "lost, too", "4 more: repeat this for each of them"));
+	assert_true(has_line(a, "also lost", "4 more: repeat this for each of them"));
 	sent(a, &w);
 	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
 	w.now += 100;

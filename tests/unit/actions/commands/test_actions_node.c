@@ -249,7 +249,7 @@ static void rewrite(void **state)
 	char command[64];
 	(void)state;
 	assert_string_equal(action_command_text(a, command, sizeof(command)), "CONFIG REWRITE");
-	assert_true(has_line(a, "for what", "is a replica of 127.0.0.1:21001"));
+	assert_true(has_line(a, "purpose", "is a replica of 127.0.0.1:21001"));
 	model_set_rewrite_policy(w.m, 0, REWRITE_NEVER);
 	blocked(&w, &action_rewrite, 21002, "rewrite-config is never");
 	model_set_rewrite_policy(w.m, 0, REWRITE_TRY);

@@ -344,7 +344,7 @@ static void ghost_cleared(void **state)
 	struct action *a = open_on(&w, &action_clear_ghost, 26009);
 	assert_true(action_applies(&action_clear_ghost, &a->on, w.m, w.now));
 	assert_true(has_line(a, "forgotten", "127.0.0.1:21009, a server that has been down"));
-	assert_true(has_line(a, "if it starts", "127.0.0.1:21009 may return as a master"));
+	assert_true(has_line(a, "if it starts", "127.0.0.1:21009 may return as a second master"));
 	assert_true(has_line(a, "forgotten", "127.0.0.1:26009, a Sentinel that has been down"));
 	assert_true(has_line(a, "is it safe", "they find it again"));
 	assert_string_equal(a->sheet.command, "SENTINEL RESET mymaster");
@@ -380,7 +380,7 @@ static void old_master_would_return_as_master(void **state)
 		struct action *a = open_on(&o.w, &action_clear_ghost, OUTAGE_PORT + victim);
 		bool was_master = victim == 0;
 		assert_true(has_line(a, "forgotten", was_master ? "7001, an old master" : "7002, a replica"));
-		assert_int_equal(has_line(a, "if it starts", "return as a master"), was_master);
+		assert_int_equal(has_line(a, "if it starts", "return as a second master"), was_master);
 		assert_int_equal(has_line(a, "is it safe", "they find it again"), !was_master);
 		action_free(a);
 		world_end(&o.w);

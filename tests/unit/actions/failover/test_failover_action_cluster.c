@@ -279,7 +279,7 @@ static void cluster_takes_over(void **state)
 	assert_true(has_line(a, "TAKEOVER", "127.0.0.1:7004 takes the slots without a vote"));
 	assert_true(has_line(a, "TAKEOVER", "If 127.0.0.1:7001 still runs"));
 	assert_true(has_line(a, "next", "127.0.0.1:7002 is down, too. After this one the cluster can replace it"));
-	assert_false(has_line(a, "no need", ""));
+	assert_false(has_line(a, "not needed", ""));
 	assert_true(action_recheck(a, w.m, w.now));
 	/* One has been started meanwhile. */
 	link_up(&w, 7002);
@@ -294,7 +294,7 @@ static void cluster_takes_over(void **state)
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	assert_true(action_recheck(a, w.m, w.now));
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER TAKEOVER");
-	assert_true(has_line(a, "no need", "its master works"));
+	assert_true(has_line(a, "not needed", "its master works"));
 	action_free(a);
 	world_end(&w);
 }

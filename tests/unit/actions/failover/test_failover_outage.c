@@ -76,7 +76,7 @@ static void result_names_the_step_that_ends_the_outage(void **state)
 			if (n->addr.port != 6380 || !node_says_master(n) || !node_has_slots(n) ||
 			    !action_leaves_outage(a, r.m, now_ms, text))
 				continue;
-			assert_null(strstr(text, "check power"));
+			assert_null(strstr(text, "power, then check"));
 			waits += strstr(text, "for the cluster to serve clients") != NULL;
 		}
 	assert_true(waits >= 2000 / FRAME_MS);

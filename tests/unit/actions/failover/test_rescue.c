@@ -41,7 +41,7 @@ static void replica_with_data_is_promoted_immediately(void **state)
 	(void)state;
 	restart_master_empty(&r.w);
 	r.a = open_on(&r.w, &action_failover, OLD);
-	assert_true(has_line(r.a, "be quick", "127.0.0.1:21003 still has 5000 keys, its master 0"));
+	assert_true(has_line(r.a, "urgent", "127.0.0.1:21003 still has 5000 keys, its master 0"));
 	sent(r.a, &r.w);
 	command_is(&r, OTHER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	no_command(&r);

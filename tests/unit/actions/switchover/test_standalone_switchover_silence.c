@@ -53,8 +53,8 @@ static void master_is_dead_after_missing_its_ping_period(void **state)
 	(void)state;
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	assert_string_equal(a->sheet.command, "REPLICAOF NO ONE");
-	assert_true(
-	    has_line(a, "dead?", "2 of its replicas hear nothing on links that are still up"));
+	assert_true(has_line(a, "is it down?",
+			     "2 of its replicas hear nothing on links that are still up"));
 	action_free(a);
 	world_end(&w);
 }
@@ -73,7 +73,7 @@ static void hung_master_is_not_treated_as_dead(void **state)
 	info_orphan(&w, OTHER, 5000);
 	a = open_on(&w, &action_failover, NEW);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
-	assert_true(has_line(a, "not dead", "stop it before you promote"));
+	assert_true(has_line(a, "not down", "stop it before you promote"));
 	action_free(a);
 	world_end(&w);
 }

@@ -115,7 +115,7 @@ static void full_memory_refuses_writes(void **state)
 	apply_master_info(
 	    &w, FULL(1000001, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));
 	assert_refused(&w, DENIED_MEMORY,
-		       "refuses writes 0 s: out of memory (maxmemory 977 kB, noeviction)");
+		       "refuses writes for 0 s: out of memory (maxmemory 977 kB, noeviction)");
 	assert_true(writes(&w).refused_per_s > 6.9 && writes(&w).refused_per_s < 7.1);
 	assert_int_equal(writes(&w).since_ms, w.now);
 	assert_int_equal(count_events(&w, EVENT_WRITES_REFUSED, &e), 1);
@@ -124,7 +124,7 @@ static void full_memory_refuses_writes(void **state)
 	assert_int_equal(e->severity, SEVERITY_CRITICAL);
 	apply_master_info(
 	    &w, FULL(1000001, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));
-	assert_refused(&w, DENIED_MEMORY, "refuses writes 1 s");
+	assert_refused(&w, DENIED_MEMORY, "refuses writes for 1 s");
 	assert_true(writes(&w).refused_per_s == 0);
 	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 1);
 	apply_master_info(
@@ -214,9 +214,10 @@ static void ping_shows_whether_failed_save_blocks_writes(void **state)
 	assert_int_equal(writes(&w).state, AVAILABILITY_UNKNOWN);
 	assert_int_equal(health(&w).health, HEALTH_OK);
 	ping(&w, 21001, ERROR_MISCONF);
-	assert_refused(&w, DENIED_DISK,
-		       "refuses writes 0 s: its last save to disk failed: BGSAVE once it can write "
-		       "to its disk again");
+	assert_refused(
+	    &w, DENIED_DISK,
+	    "refuses writes for 0 s: its last save to disk failed: BGSAVE once it can write "
+	    "to its disk again");
 	assert_int_equal(node_at(&w, 21001)->refused, ASK_NONE);
 	ping(&w, 21001, ERROR_NONE);
 	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
@@ -312,7 +313,7 @@ static void busy_script_on_master_refuses_writes(void **state)
 	(void)state;
 	w.now += 1000;
 	refuse_request(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
-	assert_refused(&w, DENIED_BUSY, "serves no client 1 s: a script blocks it");
+	assert_refused(&w, DENIED_BUSY, "serves no client for 1 s: a script blocks it");
 	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 1);
 	apply_master_info(
 	    &w, "# Errorstats\r\nerrorstat_BUSY:count=1\r\n"); /* caused by redoubt's own INFO */
@@ -335,7 +336,7 @@ static void script_outage_starts_at_last_reply(void **state)
 	assert_int_equal(writes(&w).state, AVAILABILITY_REFUSED);
 	w.now += 1000;
 	refuse_request(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
-	assert_refused(&w, DENIED_BUSY, "serves no client 1 s: a script blocks it");
+	assert_refused(&w, DENIED_BUSY, "serves no client for 1 s: a script blocks it");
 	world_end(&w);
 }
 
@@ -556,7 +557,7 @@ static void maxclients_refuses_new_clients(void **state)
 	apply_master_info(&w, CLIENTS(99, 3));
 	assert_int_equal(health(&w).health, HEALTH_WARNING);
 	apply_master_info(&w, CLIENTS(99, 4));
-	assert_refused(&w, DENIED_FULL, "refuses new clients 0 s: full");
+	assert_refused(&w, DENIED_FULL, "refuses new clients for 0 s: full");
 	apply_master_info(&w, CLIENTS(40, 4));
 	assert_served(&w);
 	apply_master_info(&w, CLIENTS(40, 9)); /* protected mode turns clients away, too */
@@ -605,7 +606,7 @@ static void own_rejected_connection_reveals_maxclients(void **state)
 	o.error = ERROR_MAXCLIENTS;
 	o.text = "ERR max number of clients reached";
 	apply(&w, &o);
-	assert_refused(&w, DENIED_FULL, "refuses new clients 0 s: full: maxclients reached");
+	assert_refused(&w, DENIED_FULL, "refuses new clients for 0 s: full: maxclients reached");
 	world_end(&w);
 }
 

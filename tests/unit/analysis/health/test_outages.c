@@ -247,8 +247,7 @@ static void outages_stay_on_screen_until_seen(void **state)
 	struct view *v = view_new(&events_view);
 
 	(void)state;
-	assert_shown(v, &w, 6, "since you last looked: 2 outages, 15 s; 2 critical (press 5)",
-		     true);
+	assert_shown(v, &w, 6, "new: 2 outages, 15 s; 2 critical (press 5)", true);
 	assert_shown(v, &w, 6, "+odown", true);
 	assert_shown(v, &w, 20, "outage: no master for 6.0 s", true);
 	assert_shown(v, &w, 20, "outage: no master for 9.0 s", true);

@@ -50,8 +50,8 @@ static void replaced_master_must_restart_as_replica(void **state)
 		struct world w = replaced(listed_yet == 1);
 		char replicaof[RESTART_REPLICAOF_BYTES];
 
-		assert_string_equal(todo(&w),
-				    "start 21001 as a replica of 21002; keep its files first");
+		assert_string_equal(
+		    todo(&w), "start 21001 as a replica of 21002; back up its data files first");
 		assert_int_equal(plan_in(&w)->step_count, 1);
 		assert_has(printed_plan(&w),
 			   "start 127.0.0.1:21001 as a replica of 127.0.0.1:21002");
@@ -75,8 +75,9 @@ static void replica_restart_needs_no_replicaof(void **state)
 	assert_null(restart_needs_replicaof(w.m, node_at(&w, 26001)));
 	tick(&w, 4000);
 	info_master(&w, 21002, 5100, "");
-	assert_string_equal(todo(&w), "start 21001 as a replica of 21002; keep its files first");
-	assert_has(printed_plan(&w), "2. start 127.0.0.1:21003; keep its files first\n");
+	assert_string_equal(todo(&w),
+			    "start 21001 as a replica of 21002; back up its data files first");
+	assert_has(printed_plan(&w), "2. start 127.0.0.1:21003; back up its data files first\n");
 	/* No master is left to replicate from. */
 	link_lost(&w, 21002);
 	assert_null(restart_needs_replicaof(w.m, node_at(&w, 21001)));

@@ -165,7 +165,7 @@ static void all_replicas_in_master_zone_are_reported(void **state)
 	add_zone(&w, "east = 10.0.0.1 10.0.0.2");
 	add_zone(&w, "west = 10.0.0.3");
 	assert_finding(&w, "replicas-one-zone", "master and replicas are in zone east");
-	assert_loss_impact(&w, A, HEALTH_WARNING, B ":21001 has the only copy meanwhile");
+	assert_loss_impact(&w, A, HEALTH_WARNING, B ":21001 is left without a replica");
 	world_end(&w);
 }
 

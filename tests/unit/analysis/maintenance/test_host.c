@@ -157,7 +157,7 @@ static void reboot_that_loses_cluster_majority_is_refused(void **state)
 	/* Host B has only one master, so the other two keep the majority. */
 	assert_switchover(&w, B, C ":7006", "");
 	assert_reason(&w, B, STOP_NO, B ":7003 is master: switch over to " C ":7006 first");
-	assert_reason(&w, B, STOP_NO, A ":7001 has the only copy meanwhile");
+	assert_reason(&w, B, STOP_NO, A ":7001 is left without a replica");
 	v = reboot_verdict(&w, B);
 	assert_null(stop_reason_of(&v.stop, STOP_NO_MAJORITY));
 	world_end(&w);

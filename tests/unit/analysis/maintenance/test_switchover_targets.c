@@ -87,7 +87,7 @@ static void selected_undersized_replica_is_refused(void **state)
 	a = open_at_once(&w, 21002);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	assert_has(a->failover.worse, WHY);
-	assert_true(has_line(a, "maybe master", WHY));
+	assert_true(has_line(a, "if promoted", WHY));
 	action_free(a);
 	world_end(&w);
 }
@@ -124,7 +124,7 @@ static void undersized_replicas_are_refused_unless_master_is_down(void **state)
 	link_lost(&w, 21001);
 	struct action *a = open_on(&w, &action_failover, 21001);
 	assert_allowed(a);
-	assert_true(has_line(a, "maybe master", WHY));
+	assert_true(has_line(a, "if promoted", WHY));
 	action_free(a);
 	world_end(&w);
 }

@@ -367,7 +367,7 @@ static void restart_cost_depends_on_persistence_and_backlog(void **state)
 	apply_config_reply(&w, 21001, "save", "");
 	assert_has(restart_of(&w, 21001, false), "5.0k keys and 2 functions, and comes back empty "
 						 "or with an old file, which its replicas copy");
-	assert_has(restart_of(&w, 21001, true), "it saves nothing|.");
+	assert_has(restart_of(&w, 21001, true), "it has no persistence|.");
 	reply_info(&w, 21002, 0, "7.0.15", 21001, "aof_enabled:1\r\n");
 	assert_string_equal(restart_of(&w, 21002, false),
 			    "a full resync of 5.6 GB, about 1 m 6 s: it has an append-only file|.");

@@ -188,7 +188,7 @@ static void separate_frees_the_promotion(void **state)
 		outage_fail(&o, 0, IS_STOPPED);
 		outage_run(&o, 8);
 		assert_has(plans(&o), "decide whether db2 has replaced db1");
-		assert_has(plans(&o), "if separate: db3 becomes this group's master");
+		assert_has(plans(&o), "if they are separate, db3 becomes this group's master");
 		assert_lacks(plans(&o), "] promote");
 		struct action *a = open_on(&o.w, &action_failover, 7003);
 

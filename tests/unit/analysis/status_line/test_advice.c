@@ -725,7 +725,7 @@ static void restart_is_preferred_to_promoting_old_master(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		message(&w, port, "+vote-for-leader", "0000000000000000000000000000000000026001 1");
 	message(&w, 26001, "-failover-abort-no-good-slave", ABOUT_MASTER);
-	assert_critical(&w, "NO MASTER", "the last one failed", "stop the second master 21002");
+	assert_critical(&w, "NO MASTER", "the last attempt failed", "stop the second master 21002");
 	link_refused(&w, 21002);
 	tick(&w, 3000);
 	assert_lacks(line_of(&w).todo, "promote");

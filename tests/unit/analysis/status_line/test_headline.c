@@ -218,8 +218,9 @@ static void headline_counts_several_down_servers(void **state)
 	link_lost(&w, 7006);
 	tick(&w, 3000);
 	assert_headline(
-	    &w, "WARNING | 2 servers are down (3 s); no automatic failover of several "
-		"masters | clients can write | start 7005 and 7006; keep their files first");
+	    &w,
+	    "WARNING | 2 servers are down (3 s); no automatic failover of several "
+	    "masters | clients can write | start 7005 and 7006; back up their data files first");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
 	assert_has(rendered(&w, true), "| start 7004, 7005 and 7006");

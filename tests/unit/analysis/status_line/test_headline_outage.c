@@ -60,7 +60,7 @@ static void failed_shard_announces_promotion(void **state)
 	link_lost(&w, 7004);
 	assert_has(rendered(&w, true),
 		   "7001 is down; no automatic failover: no replica is up | some writes fail (2 s) "
-		   "| start 7004; keep its files first; do not start 7001 yet");
+		   "| start 7004; back up its data files first; do not start 7001 yet");
 	world_end(&w);
 }
 
@@ -82,7 +82,8 @@ static void cluster_down_is_dated_from_master_failure(void **state)
 	assert_has(
 	    rendered(&w, true),
 	    "CLUSTER DOWN | all keys are refused: 5461 slots have no master | writes fail (8 s)");
-	assert_has(rendered(&w, true), "| start 7004; keep its files first; do not start 7001 yet");
+	assert_has(rendered(&w, true),
+		   "| start 7004; back up its data files first; do not start 7001 yet");
 	world_end(&w);
 }
 
@@ -134,7 +135,7 @@ static void loss_of_all_replicas_warns_of_no_failover(void **state)
 	assert_headline(
 	    &w, "WARNING | no automatic failover: no replica is up; 21003 and 1 more do not "
 		"answer | clients can write | "
-		"start 21002 and 21003; keep their files first");
+		"start 21002 and 21003; back up their data files first");
 	world_end(&w);
 }
 
@@ -157,7 +158,8 @@ static void failed_failover_shows_time_until_retry(void **state)
 	message(&w, 26001, "-failover-abort-not-elected", ABOUT_MASTER);
 	assert_headline(
 	    &w,
-	    "NO MASTER | 21001 is down; no automatic failover: the last one failed, the next can "
+	    "NO MASTER | 21001 is down; no automatic failover: the last attempt failed; the next "
+	    "can "
 	    "start in 15 s | writes fail (5 s) | press f to promote 21002; do not start 21001 yet");
 	tick(&w, 15000);
 	assert_has(rendered(&w, true), "the Sentinels replace it within 5 s");

@@ -91,7 +91,7 @@ static void a_limit_below_different_ones_is_compared(void **state)
 	      INFO_HEAD "used_memory:42000000\r\nmaxmemory:41943040\r\nmaxmemory_policy:"
 			"noeviction\r\nrole:master\r\n",
 	      "standalone", 21001);
-	assert_has(printed_plan(&w), "MB here, 200 MB or more on the replicas");
+	assert_has(printed_plan(&w), "MB on this server, 200 MB or more on the replicas");
 	assert_string_equal(peer_limit_text(w.m, node_at(&w, 21002), LIMIT_MAXMEMORY, text),
 			    "no limit on some others");
 	assert_string_equal(peer_limit_text(w.m, node_at(&w, 21003), LIMIT_MAXMEMORY, text), "");
@@ -108,7 +108,7 @@ static void full_memory_comes_with_its_deciding_facts(void **state)
 	poll_memory(&w, 1000000, 4);
 	poll_memory(&w, 2000000, 2);
 	poll_memory(&w, 42000000, 0);
-	assert_has(printed_plan(&w), "MB here, 200 MB on the replicas;");
+	assert_has(printed_plan(&w), "MB on this server, 200 MB on the replicas;");
 	assert_has(printed_plan(&w), "blocked clients fell from 4 to 0");
 	world_end(&w);
 }
@@ -146,7 +146,7 @@ static void full_memory_advises_raising_maxmemory(void **state)
 	    "standalone", 1);
 	assert_has(rendered(&w, true), "NO WRITES | 21001 refuses writes");
 	assert_has(rendered(&w, true), "out of memory (maxmemory 977 kB, noeviction) | writes fail "
-				       "| 21001: raise maxmemory, or press f");
+				       "| 21001: raise maxmemory, or switch over (f)");
 	world_end(&w);
 }
 
@@ -255,7 +255,8 @@ static void start_is_not_advised_without_persistence(void **state)
 	assert_has(h.least, "masters are down; no failover");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
-	assert_has(rendered(&w, true), "| start 7004; keep its files first; do not start 7001 yet");
+	assert_has(rendered(&w, true),
+		   "| start 7004; back up its data files first; do not start 7001 yet");
 	world_end(&w);
 }
 

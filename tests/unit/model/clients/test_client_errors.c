@@ -527,7 +527,8 @@ static void disconnected_sentinel_gets_tls_advice(void **state)
 
 	(void)state;
 	assert_critical(&w, "CRITICAL",
-			"no Sentinel reaches 21001, which answers us, so clients cannot find", "");
+			"no Sentinel reaches 21001, although redoubt does, so clients cannot find",
+			"");
 	assert_string_equal(line_of(&w).todo, "");
 	world_end(&w);
 }

@@ -351,7 +351,7 @@ static void script_kill_is_blocked_when_failover_is_imminent(void **state)
 	assert_string_equal(line_of(&w).todo, "stop the old master 21001");
 	link_refused(&w, 21001);
 	assert_string_equal(line_of(&w).todo,
-			    "start 21001 as a replica of 21002; keep its files first");
+			    "start 21001 as a replica of 21002; back up its data files first");
 	world_end(&w);
 }
 

@@ -247,7 +247,7 @@ static void stored_writes_of_second_master_are_not_called_lost(void **state)
 	assert_has(status_line(&w, &h), "WILL BE LOST");
 	report_lost_writes(&w, LOST_WRITES_GROWING, 12);
 	assert_has(status_line(&w, &h), "TWO MASTERS | 21001");
-	assert_has(status_line(&w, &h), "accepts writes, which redoubt copies");
+	assert_has(status_line(&w, &h), "is master; redoubt copies its writes");
 	assert_int_equal(h.health, HEALTH_CRITICAL);
 	world_end(&w);
 }

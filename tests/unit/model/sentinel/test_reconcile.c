@@ -197,17 +197,17 @@ static void replaced_replica_advises_sentinel_reset(void **state)
 	sim_run(&s, 5);
 	sim_start(&s, 2); /* a restart is no replacement */
 	sim_run(&s, 5);
-	assert_string_equal(line_of(&s.w).todo, "start 21002; keep its files first");
+	assert_string_equal(line_of(&s.w).todo, "start 21002; back up its data files first");
 	sim_run(&s, 60);
 	apply_local_facts(&s.w, ASK_ANSWER, id_at(&s.w, 21002),
 			  (union local_facts){.answer = {ANSWER_GONE, "operator"}});
 	assert_has(printed_plan(&s.w), "remove 127.0.0.1:21002 from the Sentinels");
 	add_replica(&s);
-	assert_has(line_of(&s.w).text, "a stale entry, as a new server has joined");
+	assert_has(line_of(&s.w).text, "a stale entry, because a new server has replaced it");
 	assert_string_equal(line_of(&s.w).todo_brief, "type :reset to remove the entry of 21002");
 	s.nodes[2].is_down = true;
 	sim_run(&s, 5);
-	assert_string_equal(line_of(&s.w).todo, "start 21003; keep its files first");
+	assert_string_equal(line_of(&s.w).todo, "start 21003; back up its data files first");
 	world_end(&s.w);
 }
 
@@ -219,7 +219,8 @@ static void one_new_replica_does_not_make_two_entries_stale(void **state)
 	s.nodes[1].is_down = s.nodes[2].is_down = true;
 	sim_run(&s, 5);
 	add_replica(&s);
-	assert_string_equal(line_of(&s.w).todo, "start 21002 and 21003; keep their files first");
+	assert_string_equal(line_of(&s.w).todo,
+			    "start 21002 and 21003; back up their data files first");
 	world_end(&s.w);
 }
 
@@ -241,9 +242,9 @@ static void an_alert_names_only_its_own_shard(void **state)
 	for (int port = 7001; port <= 7002; port++) {
 		health_group(w.m, group_of(&w, port), w.now, &v);
 		headline_of_alert(w.m, only_deployment(&w), &v, w.now, &h);
-		assert_string_equal(h.todo, port == 7002
-						? "start 127.0.0.1:7005; keep its files first"
-						: "promote 127.0.0.1:7004 with TAKEOVER");
+		assert_string_equal(
+		    h.todo, port == 7002 ? "start 127.0.0.1:7005; back up its data files first"
+					 : "promote 127.0.0.1:7004 with TAKEOVER");
 	}
 	world_end(&w);
 }

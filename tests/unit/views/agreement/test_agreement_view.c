@@ -222,7 +222,7 @@ static void test_a_setting_is_no_split(void **state)
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
 	assert_lacks(text, "SPLIT");
 	assert_has(text, "10.0.0.9:26381 disagrees for");
-	assert_has(text, "quorum 3 (most have 2)");
+	assert_has(text, "quorum 3 (most report 2)");
 	assert_has(text, "≠3");
 	free(text);
 	model_free(w.m);

@@ -338,8 +338,8 @@ static void the_last_failover_has_the_outage_of_the_list(void **state)
 	char *list = draw_fresh(&failovers_view, &w, "", 40, 80);
 	char *pane = draw_fresh(&last_failover_view, &w, "", 20, 62);
 
-	assert_has(list, "the old master answered all the time");
-	assert_has(pane, "the old master answered all the time");
+	assert_has(list, "the old master stayed up");
+	assert_has(pane, "the old master stayed up");
 	free(list);
 	free(pane);
 	model_free(w.m);

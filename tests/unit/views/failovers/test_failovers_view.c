@@ -301,7 +301,7 @@ static void test_two_masters(void **state)
 	assert_has(line_with(text, "|two masters"), "1000   10000");
 	assert_has(text, "at least 14 kB of writes to the old master meanwhile were LOST");
 	assert_has(line_with(text, "|old demoted"), "11000");
-	assert_has(text, "the old master answered all the time");
+	assert_has(text, "the old master stayed up");
 	assert_has(text, "switchover by ann from 192.0.2.7");
 	assert_lacks(text, "|no master ");
 	assert_lacks(text, "unwritable");
@@ -322,7 +322,7 @@ static void test_planned_move(void **state)
 	c = context(&w);
 	v = failovers_new(&c);
 	text = draw_view(v, &c, 40, 120, true);
-	assert_has(text, "the old master answered all the time, but writes may have waited");
+	assert_has(text, "the old master stayed up, but writes may have waited");
 	free(text);
 	end(&w, v);
 	w = failovers_world();
