@@ -258,7 +258,7 @@ static void operator_of_other_redoubt_is_named(void **state)
 	(void)state;
 	reply_client_list(&w, 26002,
 			  "addr=" BEN " name=redoubt-ben-failover user=redoubt idle=0 cmd=info\n");
-	assert_initiator_text(&w, "started by ben, with another redoubt: " BEN ", user redoubt");
+	assert_initiator_text(&w, "started by ben, from another redoubt at " BEN ", user redoubt");
 	world_end(&w);
 }
 

@@ -121,7 +121,7 @@ static void test_events_important(void **state)
 	view_set_filter(v, "");
 	assert_int_equal(v->ops->act(v, &c, CMD_ALL_EVENTS), EFFECT_REDRAW);
 	text = draw_view(v, &c, 22, 80, false);
-	assert_has(text, "all, press e for the important ones");
+	assert_has(text, "all events; e shows only important ones");
 	assert_has(text, "+elected-leader");
 	free(text);
 	v->ops->act(v, &c, CMD_ALL_EVENTS);
