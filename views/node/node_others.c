@@ -175,7 +175,7 @@ static void add_promotion(struct node_facts *f, const struct view_context *c, co
 		facts_add(f, take > 0 ? "" : "promotion", STYLE_WARNING,
 			  "excluded by %zu of %zu Sentinels: %s%s", same, asked,
 			  forecast_reasons(&first, why),
-			  other > 0 ? "; others have other reasons" : "");
+			  other > 0 ? "; other Sentinels give other reasons" : "");
 	free(by);
 }
 

@@ -306,7 +306,7 @@ PROBLEM(SPLIT_BRAIN, .name = "split-brain", .is_repairable = true, .event = EVEN
 	.state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
 	.words = "split brain: {agreement}",
 	.line = "[" NAME_REPLICA "|two masters{for}: {count} of {of} Sentinels {names|name} "
-				 "{other} instead of {node}|{agreement}]",
+		"{other} instead of {node}|{agreement}]",
 	.brief = "[" NAME_REPLICA "|two masters: {node} and {other}|the Sentinels disagree]",
 	.relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_ROLES)
 PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .category = CATEGORY_DATA_LOST,

@@ -61,7 +61,7 @@ static void warning_starts_with_the_effect_on_clients(void **state)
 	      "Connection refused");
 	READS(snapshot_of("open-slot", 0), "half-open", ":close-slot");
 	READS(snapshot_of("endpoint", 0), "leads to replica");
-	READS(snapshot_of("slow", 0), "KEYS by", "short of CPU");
+	READS(snapshot_of("slow", 0), "KEYS from", "short of CPU");
 }
 
 static void healthy_deployment_has_a_status(void **state)

@@ -72,7 +72,7 @@ static const struct {
       .command_ms = 620,
       .client = "report",
       .key = "a:"},
-     "KEYS by report blocks 21001 62 %"},
+     "KEYS from report blocks 21001 62 %"},
     {{.cpu = 600,
       .command = "hgetall",
       .calls = 1,

@@ -111,20 +111,20 @@ static void client_of_slow_calls_is_named(void **state)
 
 	(void)state;
 	run(&s, &report, 10);
-	assert_has(line_of(&s).brief, "KEYS by report blocks 21001 up to 0.6 s (9 s)");
+	assert_has(line_of(&s).brief, "KEYS from report blocks 21001 up to 0.6 s (9 s)");
 	assert_string_equal(line_of(&s).todo_brief, "21001: stop report");
 	assert_string_equal(line_of(&s).todo,
-			    "21001: stop client report (10.0.0.7:36866); in its code use SCAN");
-	assert_has(last_detail(&s, EVENT_SLOW), "KEYS by report takes");
+			    "21001: stop client report (10.0.0.7:36866); make it use SCAN");
+	assert_has(last_detail(&s, EVENT_SLOW), "KEYS from report takes");
 	other.client = "export";
 	for (int i = 0; i < 16; i++)
 		run(&s, i % 2 ? &report : &other, 1);
-	assert_has(line_of(&s).text, "KEYS by 2 clients blocks");
+	assert_has(line_of(&s).text, "KEYS from 2 clients blocks");
 	assert_string_equal(line_of(&s).todo_brief, "21001: stop the KEYS client");
 	assert_in_range(s.logs_asked, 4, 7);
 	other.client = "";
 	run(&s, &other, 22);
-	assert_has(line_of(&s).text, "KEYS by 10.0.0.7 blocks");
+	assert_has(line_of(&s).text, "KEYS from 10.0.0.7 blocks");
 	assert_has(line_of(&s).todo, "stop the KEYS client at 10.0.0.7:36866");
 	world_end(&s.w);
 }
@@ -160,13 +160,13 @@ static void slow_log_reveals_slowness_before_first_poll(void **state)
 	struct stage s = first_poll(0);
 
 	(void)state;
-	assert_has(line_of(&s).text, "for at least 11 s: KEYS by report blocks 21001 6");
+	assert_has(line_of(&s).text, "for at least 11 s: KEYS from report blocks 21001 6");
 	/* A second poll adds the main thread's times. */
 	assert_true(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	run(&s, &report, 1);
 	assert_false(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	assert_true(slow_times_of(node_at(&s.w, MASTER)).on_cpu > .5);
-	assert_has(line_of(&s).text, "for at least 12 s: KEYS by report blocks 21001 6");
+	assert_has(line_of(&s).text, "for at least 12 s: KEYS from report blocks 21001 6");
 	world_end(&s.w);
 	s = first_poll(4);
 	assert_string_equal(line_of(&s).state, "OK");
@@ -305,9 +305,10 @@ static void causes_are_sorted_by_share_of_time(void **state)
 	assert_int_equal(c.count, 3);
 	assert_string_equal(
 	    cause_text(&s, &c.items[0]),
-	    "KEYS by report (10.0.0.7:36866): 62 % of the time, up to 0.6 s a call");
+	    "KEYS from report (10.0.0.7:36866): 62 % of the time, up to 0.6 s a call");
 	assert_has(cause_text(&s, &c.items[1]), "expiry: 300k keys");
-	assert_has(cause_text(&s, &c.items[2]), "busy for 95 % of the time, and ran for 21 %");
+	assert_has(cause_text(&s, &c.items[2]),
+		   "needed a CPU 95 % of the time, but got one only 21 %");
 	assert_true(slow_survives_failover(c.items[0].kind) &&
 		    !slow_survives_failover(c.items[2].kind));
 	assert_int_equal(c.mean_wait_ms, 192);
@@ -420,7 +421,7 @@ static void outputs_report_slowness_after_key_frame_reload(void **state)
 					     .d = model_deployment(copy, g->deployment_id),
 					     .out = &out},
 			 g, &(struct problem){0});
-	assert_string_equal(buf_str(&out), " slow       KEYS by report (10.0.0.7:36866): 62 % of "
+	assert_string_equal(buf_str(&out), " slow       KEYS from report (10.0.0.7:36866): 62 % of "
 					   "the time, up to 0.6 s a call, for 11 s\n");
 	output_metrics(copy, s.w.now, NULL, &out);
 	assert_has(out.data, "\nredoubt_slow{deployment=\"mymaster\",master=\"mymaster\"} 1\n");
