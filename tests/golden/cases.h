@@ -197,6 +197,7 @@ static const struct golden_case golden_cases[] = {
 	{ "fleet-next-120", "fleet", "+node-fail", 1, 100, 120, 36, COLOUR, "]", 0 },
 	/* a row that was selected in the one before selects none here */
 	{ "fleet-next-sheet-120", "fleet", NULL, 0, 2500, 120, 36, COLOUR, "jjj]", SHEET },
+	{ "fleet-selection-80", "fleet", NULL, 0, 2500, 80, 24, COLOUR, "1]G0", 0 },
 	{ "fleet-slots-80", "fleet", NULL, 0, 2500, 80, 24, COLOUR, "14", 0 },
 	{ "fleet-next-nodes-80", "fleet", NULL, 0, 2500, 80, 24, COLOUR, "7jjj]", 0 },
 
