@@ -379,6 +379,9 @@ static void continue_set(const struct model *m, const struct node *n, const stru
 		r->changed_ms = m->now_ms;
 	set->is_open = set->is_outdated = false;
 	r->busy_polls += r->busy_polls < STEADY_POLLS;
+	/* Clients lose a server that is cut off, so its average then understates what was in flight. */
+	if (span_ms > unseen_ms(m))
+		rate = max_i64(rate, set->rate);
 	if (r->busy_polls < STEADY_POLLS || n->in_step.behind)
 		set->rate = 0;
 	else

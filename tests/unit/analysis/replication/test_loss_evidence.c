@@ -277,6 +277,36 @@ static void a_former_master_is_told_from_a_restarted_replica(void **state)
 
 /* --- advice ----------------------------------------------------------------------------------- */
 
+static void write_batches(int count)
+{
+	while (count-- > 0)
+		outage_write(&o, 0, 100);
+}
+
+/* The load is five batches a second. A cut drops the last replies, and the last replication. */
+static void writes_in_flight_at_a_cut_are_only_in_doubt(void **state)
+{
+	(void)state;
+	for (int batches = 1; batches <= 2; batches++) {
+		start(KIND_CLUSTER, PERSISTS_SNAPSHOTS);
+		for (int second = 0; second < 4; second++) {
+			write_batches(5);
+			outage_run(&o, 1);
+		}
+		o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+		write_batches(batches);
+		outage_fail(&o, 0, IS_CUT_OFF);
+		outage_run(&o, 20);
+		outage_promote(&o, 1);
+		outage_run(&o, 20);
+		o.servers[0].is_blocked = true;
+		outage_reconnect(&o, 0);
+		outage_run(&o, 5);
+		assert_int_equal(verdict_of(group()),
+				 batches == 1 ? VERDICT_NOT_KNOWN : VERDICT_LOST);
+	}
+}
+
 static void a_resumed_cluster_master_is_not_backed_up_during_its_resync(void **state)
 {
 	struct buf plan = BUF_INIT;
@@ -315,6 +345,7 @@ int main(void)
 	    cmocka_unit_test(only_missing_keys_prove_a_loss_to_a_foreign_master),
 	    cmocka_unit_test(a_former_master_is_told_from_a_restarted_replica),
 	    cmocka_unit_test(a_replica_that_is_moved_to_copied_data_proves_no_restart),
+	    cmocka_unit_test(writes_in_flight_at_a_cut_are_only_in_doubt),
 	    cmocka_unit_test(a_resumed_cluster_master_is_not_backed_up_during_its_resync),
 	};
 
