@@ -136,7 +136,8 @@ FORM(STEP_TAKEOVER, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .reason = "it has the newest available data, and  [{old epoch}|too few masters can vote]")
 FORM(STEP_PROMOTE_DIRECTLY, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
      .text = "promote {said}[{in full} without the Sentinels]",
-     .reason = "it has the newest available data, and  the Sentinels would not promote it")
+     .reason = "it has the newest available data, and [{replaced late}|the Sentinels would not "
+	       "promote it]")
 FORM(STEP_PROMOTE_ORPHAN, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "assign-slots",
      .text = "promote {said}",
      .reason = "its master lost its node id, and a resync would erase the keys",
