@@ -59,7 +59,7 @@ static void write_name(const struct prefix *p, bool with_parts, char out[static 
 	struct buf name = BUF_INIT;
 
 	add_path(p, &name);
-	with_parts &= !p->varies || name.data[name.len - 1] != '*';
+	with_parts &= !p->varies || name.len == 0 || name.data[name.len - 1] != '*';
 	if (with_parts && p->children && p->parent)
 		buf_add(&name, p->children->text, common_separators(p));
 	if (with_parts && (p->children || p->has_folded))
