@@ -8,7 +8,8 @@
 #include "model/series.h"
 #include "model/store.h"
 
-#define MARK_EVERY_MS 10000
+#define QUICK_REPLY_MS 16.0f
+#define MARK_EVERY_MS  10000
 /* An outage or a promotion may be confirmed this long after its time. */
 #define MARK_WINDOW_MS 120000
 
@@ -36,6 +37,13 @@ static float sum(float a, float b)
 	return isnan(a) || isnan(b) ? higher(a, b) : a + b;
 }
 
+/* Noise that no graph shows would fill the history of a large deployment. */
+static float in_steps(float value, float step)
+{
+	/* False for NAN, too. */
+	return value >= 0 && value < 1e6f ? (float)(int)(value / step + 0.5f) * step : value;
+}
+
 static struct peak_cell cell_of_group(const struct model *m, const struct group *g,
 				      const struct node *master)
 {
@@ -43,12 +51,14 @@ static struct peak_cell cell_of_group(const struct model *m, const struct group 
 
 	FOR_EACH_MEMBER(n, m, g)
 		if (n != master)
-			cell.values[PEAK_LAG] =
-			    higher(cell.values[PEAK_LAG], last_value(m, n, SERIES_DELAY));
+			cell.values[PEAK_LAG] = higher(
+			    cell.values[PEAK_LAG], in_steps(last_value(m, n, SERIES_DELAY), 0.1f));
 	if (!master)
 		return cell;
 	cell.values[PEAK_OPS] = last_value(m, master, SERIES_OPS);
 	cell.values[PEAK_REPLY] = last_value(m, master, SERIES_LATENCY);
+	if (cell.values[PEAK_REPLY] < QUICK_REPLY_MS)
+		cell.values[PEAK_REPLY] = in_steps(cell.values[PEAK_REPLY], QUICK_REPLY_MS / 4);
 	cell.values[PEAK_MEMORY] = last_value(m, master, SERIES_MEMORY);
 	cell.values[PEAK_CLIENTS] = last_value(m, master, SERIES_CLIENTS);
 	if (master->info.maxmemory_bytes > 0)
