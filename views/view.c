@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "base/wrap.h"
 #include "analysis/health/peer_report.h"
+#include "analysis/maintenance/planned_stop.h"
 #include "views/parts.h"
 
 struct view *view_new(const struct view_ops *ops)
@@ -218,7 +219,7 @@ enum health node_row_health(const struct model *m, const struct node *n, enum he
 	bool dead = (status == STATUS_DOWN && (!n->is_hidden || n->hidden_lost_ms != 0)) ||
 		    (status == STATUS_UNREACHABLE && node_lost_since(n) != 0 && !peer_report_is_up(m, n));
 
-	return h == HEALTH_WARNING && dead ? HEALTH_CRITICAL : h;
+	return h == HEALTH_WARNING && dead && !node_is_down_as_planned(m, n) ? HEALTH_CRITICAL : h;
 }
 
 enum glyph health_glyph(enum health h)

@@ -27,7 +27,7 @@ cli "$M" config set slowlog-log-slower-than 10000 >/dev/null
 if command -v tmux >/dev/null; then
 	screen_redoubt 120x36 "$ONE"
 	check "L opens on the master" eval 'wait_screen "$M +master" 60; screen_keys L; wait_screen "$M is not slow" 60'
-	check "it asks for commands and clients" eval 'wait_screen " INFO .* %" 60 && wait_screen "│ +Sentinels +[0-9]" 60'
+	check "it asks for commands and clients" eval 'wait_screen " PUBLISH .* %" 60 && wait_screen "│ +Sentinels +[0-9]" 60'
 	for port in "$M" "$R"; do cli "$port" acl setuser watcher on ">$PASSWORD" +ping +info +role >/dev/null; done
 	screen_redoubt 120x36 --user watcher "127.0.0.1:$M"
 	check "a pane names the permission that it lacks" eval 'wait_screen "$M +master" 60; screen_keys L

@@ -355,6 +355,33 @@ static void test_a_folded_row_shows_the_largest_lag(void **state)
 	}
 }
 
+static void test_rates_appear_from_100_columns_and_sort(void **state)
+{
+	struct world w = twelve_masters();
+	struct view *v = view_new(&topology_view);
+	char *text;
+
+	(void)state;
+	for (int second = 1; second <= 2; second++) {
+		w.now += 1000;
+		info_master(&w, 21007, 100, second == 1 ? "total_commands_processed:1\r\ntotal_error_replies:0\r\nevicted_keys:0\r\n"
+							: "total_commands_processed:9\r\ntotal_error_replies:210\r\nevicted_keys:35\r\n");
+	}
+	text = draw_fresh(&topology_view, &w, "", 18, 99);
+	assert_lacks(text, "err/s");
+	free(text);
+	const struct view_context c = context(&w);
+
+	assert_true(topology_view.sort(v, "errors"));
+	text = draw_view(v, &c, 18, 100, false);
+	assert_has(line_with(text, "set-07"), " 210 ");
+	assert_has(line_with(text, "set-07"), " 35 ");
+	assert_true(strstr(text, "set-07") < strstr(text, "set-00"));
+	free(text);
+	view_free(v);
+	world_end(&w);
+}
+
 static void test_a_folded_row_shows_a_fact(void **state)
 {
 	struct world w = twelve_masters();
@@ -661,6 +688,7 @@ int main(void)
 	    cmocka_unit_test(test_enter_opens_and_closes_a_folded_row),
 	    cmocka_unit_test(test_a_folded_row_shows_the_largest_lag),
 	    cmocka_unit_test(test_a_folded_row_shows_a_fact),
+	    cmocka_unit_test(test_rates_appear_from_100_columns_and_sort),
 	    cmocka_unit_test(test_evictions_do_not_hide_the_figures_of_a_full_cache),
 	    cmocka_unit_test(test_an_old_fact_covers_no_figure_of_a_folded_row),
 	    cmocka_unit_test(test_an_urgent_fact_stays_whole_in_a_folded_row),
