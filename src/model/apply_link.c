@@ -180,6 +180,8 @@ static void command_link_update(struct model *m, const struct observation *obs, 
 	if (!turned)
 		return;
 	bool lost = n->link.lost_ms != 0;
+	if (lost && n->link.fell_silent)
+		streak_add(&n->silences, SILENCES_GAP_MS, m->now_ms);
 	if (lost && alias_is_likely(m, n))
 		n->link.is_unlogged = true;
 	else if (!contact_absorbs_event(m, d, n))

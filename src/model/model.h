@@ -159,6 +159,7 @@ struct sync_state {
 	int64_t began_ms, began_offset; /* the start of the latest attempt, and its master's offset then; 0: none */
 	bool has_overflowed;     /* the writes during the attempt before it exceeded the master's output buffer */
 	bool has_timed_out;      /* that attempt had stopped advancing */
+	bool has_failed_unseen;  /* attempts failed before the first poll, perhaps many */
 	int64_t tries;           /* begun since its link last held */
 	int64_t completed_try;   /* the last of those after which it replicated again; 0: none */
 	int64_t down_ms;         /* its link is down since, as far as we saw; 0: it is up */
@@ -385,6 +386,7 @@ struct node {
 	struct streak restarts, relinks; /* relinks: its replicas lost their link, and went on */
 	enum restart_cause restart_cause; /* by what INFO said before the restarts, or since */
 	struct streak failed_saves;
+	struct streak silences; /* it stopped answering, although its connection stayed open */
 	int64_t save_relapses;        /* of those, the ones that followed a good save */
 	struct capture capture;
 	struct copy_record copy;

@@ -6,10 +6,11 @@
 #include <stdint.h>
 
 /*
- * A series of restarts, replica reconnections, failovers or failed saves ends after this long
- * without another one.
+ * A series of restarts, silences, replica reconnections, failovers or failed saves ends after this
+ * long without another one.
  */
 #define RESTARTS_GAP_MS  600000
+#define SILENCES_GAP_MS  600000
 #define RELINKS_GAP_MS   60000
 #define FAILOVERS_GAP_MS 600000
 #define SAVES_GAP_MS     600000
@@ -21,6 +22,9 @@
 #define RELINKS_LEAST   4
 #define RELINKS_LAST_MS 8000
 
+#define LOOP_LEAST     3
+#define LOOP_GAPS_OVER 4
+
 struct streak {
 	int64_t count; /* number of occurrences in the streak; 0: none yet */
 	int64_t first_ms, last_ms;
@@ -29,6 +33,13 @@ struct streak {
 static inline bool streak_is_active(const struct streak *s, int64_t gap_ms, int64_t now_ms)
 {
 	return s->count > 0 && now_ms - s->last_ms <= gap_ms;
+}
+
+/* True from the third occurrence on, until four average intervals have passed without another. */
+static inline bool streak_is_loop(const struct streak *s, int64_t gap_ms, int64_t now_ms)
+{
+	return s->count >= LOOP_LEAST && streak_is_active(s, gap_ms, now_ms) &&
+	       now_ms - s->last_ms <= LOOP_GAPS_OVER * (s->last_ms - s->first_ms) / (s->count - 1);
 }
 
 static inline bool link_is_flapping(const struct streak *s, int64_t now_ms)

@@ -212,5 +212,20 @@ equal "a setting reaches all nodes" "no" "$(for port in "${NODES[@]}"; do settin
 WIDEST=1 SETTING=list-max-listpack-size VALUE=-3 wait_for 60 "a line for all nodes is listed" list "$A" "$A" config-set
 check "it accepts a negative value" runs config-set
 equal "which reaches all nodes" -3 "$(for port in "${NODES[@]}"; do setting "$port" list-max-listpack-size; done | uniq)"
+
+master_of() {
+	info_field "$1" replication master_port
+}
+
+# Each shard has a host of its own.
+for port in "${NODES[@]:3}"; do
+	echo "127.0.0.1:$port 127.0.0.1:$(master_of "$port") host=host$port"
+done >"$WORK/hosts"
+LOGIN=(--nodes-file "$WORK/hosts")
+wait_for 60 "an exchange of replicas is listed" list "$A" "$A" swap-replicas
+check swap-replicas runs swap-replicas
+equal "two replicas have left their master's host" 1 \
+	"$(for port in "${NODES[@]:3}"; do grep ":$port 127.0.0.1:$(master_of "$port") " "$WORK/hosts"; done | grep -c .)"
+equal "and each master still has one" 3 "$(for port in "${NODES[@]:3}"; do master_of "$port"; done | sort -u | grep -c .)"
 equal "every command of the table has run" "$(cut -f 1 "$WORK/lines" | sort | xargs)" "$(sort -u "$WORK/ran" | xargs)"
 finish

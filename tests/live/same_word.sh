@@ -27,9 +27,9 @@ alert() {
 	status_rows | plain
 }
 
-# The screen has sentences where the JSON has clauses. It also names the key.
+# The screen has sentences where the JSON has clauses. It also names the keys.
 as_clauses() {
-	sed -E 's/press f to //; s/\.$//; s/\. /; /g; s/(^[A-Z ]+ |; )([A-Z][a-z])/\1\l\2/g'
+	sed -E 's/press f to //; s/; ([a-z ]+, )?(answer with|press) !//; s/\.$//; s/\. /; /g; s/(^[A-Z ]+ |; )([A-Z][a-z])/\1\l\2/g'
 }
 
 j() {

@@ -104,6 +104,7 @@ struct master_marks master_marks_of(const struct view_context *c, const struct g
 		bool lacks_votes = why == PROBLEM_VOTE_NEEDED || why == PROBLEM_VOTES_FEW;
 
 		marks.no_failover = explain_no_failover(failover);
+		marks.is_failover_unsafe = failover->is_unsafe;
 		marks.lacks_votes_if_it_fails =
 		    lacks_votes && node_is_running(c->model, master.node);
 	}
@@ -145,6 +146,8 @@ static const char *label_of(const struct master_marks *marks, enum master_mark m
 
 	if (mark == MARK_NO_FAILOVER && marks->lacks_votes_if_it_fails)
 		return if_it_fails[length];
+	if (mark == MARK_NO_FAILOVER && marks->is_failover_unsafe)
+		return "unsafe failover";
 	if (mark == MARK_WRITE_STOP)
 		return length == LENGTH_BRIEF ? marks->brief_write_stop : marks->write_stop;
 	if (mark == MARK_NEW_MASTER && length == LENGTH_FULL && marks->new_master[0])

@@ -27,6 +27,7 @@ enum master_mark {
 struct master_marks {
 	bool has[MASTER_MARK_COUNT];
 	const char *no_failover;      /* that mark with its reason; or NULL */
+	bool is_failover_unsafe;      /* it says that instead */
 	bool lacks_votes_if_it_fails; /* it runs, while another shard may be failing over */
 	char write_stop[WRITE_STOP_BYTES], brief_write_stop[WRITE_STOP_BYTES];
 	char new_master[96]; /* that mark with the cost of the failover; or "" */

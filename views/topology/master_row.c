@@ -29,6 +29,8 @@ static void fill_failover(struct topo_row *row, const struct failover_state *f, 
 		set_failover(row, "delayed", STYLE_WARNING);
 	else if (row->marks.lacks_votes_if_it_fails)
 		set_failover(row, "at risk", STYLE_WARNING);
+	else if (f->is_unsafe)
+		set_failover(row, "unsafe", f->is_missing ? STYLE_ALERT_WARNING : STYLE_TEXT);
 	else if (f->outlook == FAILOVER_IMPOSSIBLE && (f->is_missing || is_down))
 		set_failover(row, "NO", STYLE_ALERT_WARNING);
 	else if (f->outlook != FAILOVER_READY && f->outlook != FAILOVER_UNCERTAIN)

@@ -99,6 +99,8 @@ static void find_chance(struct topology *t, const struct view_context *c, const 
 	}
 	if (!t->chance.lost && !r->running && (r->verdict == READY_NO || t->failover.outlook == FAILOVER_IMPOSSIBLE))
 		t->chance.verdict = "NO automatic failover if it fails";
+	if (t->failover.is_unsafe)
+		t->chance.verdict = "UNSAFE failover";
 	/* The candidate is marked in its own row. The heading names it only for the harm that it would do. */
 	t->chance.tells_next &= t->chance.harm[0] != '\0';
 }

@@ -100,7 +100,8 @@ static void add_verdict(struct sheet *s, const struct model *m, const struct gro
 	    failover.outlook == FAILOVER_IMPOSSIBLE && node_is_down(m, model_node(m, g->master_id));
 
 	if (failover.is_missing || is_needed || failover.outlook == FAILOVER_DELAYED)
-		sheet_line_add(s, HEALTH_WARNING, "", "No automatic failover of %s: %s.", g->name,
+		sheet_line_add(s, HEALTH_WARNING, "", "%s failover of %s: %s.",
+			       failover.is_unsafe ? "Unsafe" : "No automatic", g->name,
 			       failover.blocker->text);
 }
 

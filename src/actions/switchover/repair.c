@@ -84,10 +84,10 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 	sheet_line_add(&a->sheet, HEALTH_OK, "",
 		       "a replica whose master has lost data is detached; no failover is started");
 	if (!group_has_unfinished_switchover(m, g))
-		sheet_line_add(
-		    &a->sheet, HEALTH_WARNING, "settings",
-		    "not restored: this host has no journal. Compare min-replicas-to-write, "
-		    "replica-priority and failover-timeout between the servers");
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "settings",
+			       "not restored. If another host's switchover did this, compare "
+			       "min-replicas-to-write, replica-priority and failover-timeout "
+			       "between the servers");
 	failover_brief_permission(a, m, now_ms);
 }
 
@@ -116,8 +116,8 @@ bool repair_journal(const struct action *a, const struct model *m, struct journa
 
 const struct action_kind action_repair = {
     .name = "repair",
-    .label = "Repair a switchover",
-    .help = "finish or roll back an interrupted switchover",
+    .label = "Repair the roles",
+    .help = "end a self-replication or an interrupted switchover",
     .data_loss = "writes that only a demoted server has",
     .impact = "clients of a demoted server must reconnect",
     .needs_confirm = true,

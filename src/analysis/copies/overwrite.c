@@ -26,8 +26,24 @@ static bool replicates_from(const struct copy *copy, const struct copy *master)
 }
 
 /*
+ * An AOF has no replication id. A replica that was seen before must have followed the present stream
+ * of `kept`, and have begun to resync. For any other, a resync or a similar number of keys suffices.
+ */
+static bool has_older_aof(const struct copy *copy, const struct data_set *kept)
+{
+	const struct node *n = copy->node;
+	bool resyncs = n->sync.listed_busy || n->sync.tries > 0;
+
+	if (copy->held.keys > kept->keys)
+		return false;
+	if (n->copy.family != 0)
+		return resyncs && n->copy.family == kept->lineage[0].stream;
+	return resyncs || copy->held.keys >= kept->keys - kept->keys / 10;
+}
+
+/*
  * True if weaker evidence shows that an incomparable copy is an ordinary replica that is waiting
- * for its resync: it restarted from its AOF unwatched, or missed more failovers than the ids record.
+ * for its resync: it restarted from its AOF, or missed more failovers than the ids record.
  */
 static bool is_probably_older(const struct copy *copy, const struct data_set *kept)
 {
@@ -37,9 +53,7 @@ static bool is_probably_older(const struct copy *copy, const struct data_set *ke
 	    copy_gap_of(set, kept).is_related)
 		return false;
 	if (copy->held.is_untraced)
-		return copy->node->copy.family == 0 && copy->held.keys <= kept->keys &&
-		       (copy->held.keys >= kept->keys - kept->keys / 10 ||
-			copy->node->sync.listed_busy);
+		return has_older_aof(copy, kept);
 	return kept->depth > 1 &&
 	       copy->held.lineage[0].offset <= kept->lineage[kept->depth - 1].offset;
 }

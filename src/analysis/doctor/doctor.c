@@ -140,6 +140,8 @@ static void format_advice(const struct doctor_ctx *e, struct finding *f)
 		advice = "first decide whether this master belongs to another deployment, as the "
 			 "recovery plan (!) asks";
 	text_format(f->advice, sizeof(f->advice), "%s", advice);
+	if (rule->simpler_advice)
+		rule->simpler_advice(e, model_group(e->m, f->group_id), f->advice);
 	if (is_managed)
 		replace_in_advice(f, "CONFIG REWRITE", "update the managed file");
 	replace_in_advice(f, "redis-cli", cli_name());

@@ -43,6 +43,8 @@ struct doctor_rule {
 	/* If `when` does not hold for the first affected node, other_advice is given instead. */
 	enum precondition when;
 	const char *other_advice;
+	/* Replaces the advice for g if a simpler change helps there; `advice` is a finding's. */
+	void (*simpler_advice)(const struct doctor_ctx *e, const struct group *g, char *advice);
 	bool builds_up; /* the advice adds a replica or a Sentinel, or lowers the quorum */
 	/* The basis of the rule: a documentation page, or a function in the server's source. */
 	const char *source;

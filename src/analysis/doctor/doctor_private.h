@@ -57,6 +57,8 @@ const struct node *doctor_spreading_replica(const struct doctor_ctx *e, node_loc
 /* True if the group has replicas, and all are in the same host or zone as their master. */
 bool doctor_replicas_share_location(const struct doctor_ctx *e, const struct group *g,
 				    node_location_fn *place);
+/* A rule's simpler_advice, for a shard that can exchange a replica with another one. */
+void doctor_advise_swap(const struct doctor_ctx *e, const struct group *g, char *advice);
 
 const struct node *doctor_master_of(const struct doctor_ctx *e, const struct group *g);
 

@@ -5,7 +5,9 @@
 #include <strings.h>
 
 #include "analysis/failover/ranking.h"
+#include "analysis/maintenance/spare_replicas.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "model/inventory/node_labels.h"
 
 static bool is_same(const char *a, const char *b)
@@ -27,6 +29,18 @@ bool doctor_replicas_share_location(const struct doctor_ctx *e, const struct gro
 		replicas++;
 	}
 	return replicas > 0;
+}
+
+void doctor_advise_swap(const struct doctor_ctx *e, const struct group *g, char *advice)
+{
+	char ours[ENDPOINT_TEXT_BYTES], theirs[ENDPOINT_TEXT_BYTES];
+	struct replica_swap swap;
+
+	if (replica_swap_find(e->m, g, &swap))
+		text_format(advice, FINDING_ADVICE_BYTES,
+			    "exchange the masters of %s and %s, with CLUSTER REPLICATE on each",
+			    endpoint_format(&swap.ours->addr, ours),
+			    endpoint_format(&swap.theirs->addr, theirs));
 }
 
 static int by_name(const void *a, const void *b)

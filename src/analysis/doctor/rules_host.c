@@ -59,6 +59,7 @@ static const struct doctor_rule rules[] = {
      .what = "all replicas of a master run on its host",
      .why = "When that host dies, no copy of the data is left.",
      .advice = "run one of them elsewhere",
+     .simpler_advice = doctor_advise_swap,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = replicas_share_master_host},
     {.id = "masters-together",

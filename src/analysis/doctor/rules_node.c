@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "analysis/copies/copies.h"
+#include "analysis/drift/differences.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/clients/client_errors.h"
@@ -162,6 +163,15 @@ static bool saves_nothing(const struct doctor_ctx *e, const struct group *g, cha
 	return true;
 }
 
+static void advise_save_points(const struct doctor_ctx *e, const struct group *g, char *advice)
+{
+	char points[SETTING_VALUE_BYTES];
+
+	if (group_replica_save_points(e->m, g, points))
+		text_format(advice, FINDING_ADVICE_BYTES,
+			    "CONFIG SET save '%s' as on its replicas, then CONFIG REWRITE", points);
+}
+
 static bool versions_apart(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *master = doctor_master_of(e, g);
@@ -251,6 +261,7 @@ static const struct doctor_rule rules[] = {
 	 "file of its last full resync, and its replicas copy that.",
      .advice = "CONFIG SET appendonly yes, then CONFIG REWRITE, or the setting is lost too; or "
 	       "keep its supervisor from starting it again, and stop it only with SHUTDOWN SAVE",
+     .simpler_advice = advise_save_points,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = saves_nothing},
     {.id = "preload-file",

@@ -121,6 +121,7 @@ static const struct doctor_rule rules[] = {
      .what = "all replicas of a master are in its zone",
      .why = "When that zone is lost, no copy of the data is left.",
      .advice = "run one of them in another zone",
+     .simpler_advice = doctor_advise_swap,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = replicas_together},
     {.id = "zone-missing",

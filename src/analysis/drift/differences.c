@@ -177,6 +177,21 @@ void differences_of(const struct model *m, const struct deployment *d, struct di
 		compare_group(m, d->groups[i], out);
 }
 
+bool group_replica_save_points(const struct model *m, const struct group *g,
+			       char out[static SETTING_VALUE_BYTES])
+{
+	bool is_found = false;
+
+	FOR_EACH_MEMBER(n, m, g) {
+		if (!server_is_replica(n))
+			continue;
+		if (n->info.aof_enabled == 1)
+			return false;
+		is_found = is_found || (settings_value(n, "save", out) && out[0]);
+	}
+	return is_found;
+}
+
 const char *differences_cell(const struct model *m, const struct differences *d, size_t line,
 			     size_t column, char addr[static ENDPOINT_TEXT_BYTES])
 {

@@ -5,7 +5,7 @@
 #ifndef DRIFT_DIFFERENCES_H
 #define DRIFT_DIFFERENCES_H
 
-#include "model/model.h"
+#include "model/node_settings.h"
 
 #define DIFFERENCE_BYTES 120
 #define DIFFERENCES_MAX  64
@@ -23,6 +23,9 @@ struct differences {
 
 void differences_of_group(const struct model *m, const struct group *g, struct differences *out);
 void differences_of(const struct model *m, const struct deployment *d, struct differences *out);
+/* Copies a replica's `save` setting. Returns false unless g's replicas persist by snapshots only. */
+bool group_replica_save_points(const struct model *m, const struct group *g,
+			       char out[static SETTING_VALUE_BYTES]);
 
 /*
  * The table has the columns replica, item, value at the master and value at the replica. Line 0 has

@@ -53,7 +53,7 @@ const char *ready_words(const struct readiness *r)
 	bool works = r->verdict == READY_YES ||
 		     (r->verdict == READY_DOUBTFUL && !readiness_reason(r, PROBLEM_REFUSED_BY_HAND));
 	if (r->verdict == READY_NO && !r->is_plain)
-		return "NO automatic failover";
+		return readiness_elects(r) ? "UNSAFE failover" : "NO automatic failover";
 	if (!r->by_hand || !works)
 		return words[r->verdict];
 	if (r->is_managed)
@@ -166,6 +166,11 @@ const struct readiness_reason *readiness_blocker(const struct readiness *r)
 	return why != NULL ? why : find_blocker(r, CONDITION_WRITES);
 }
 
+bool readiness_elects(const struct readiness *r)
+{
+	return r->has_next && !r->by_hand && find_blocker(r, CONDITION_CANDIDATE) == NULL;
+}
+
 bool readiness_is_stuck(const struct model *m, const struct group *g, const struct readiness *r)
 {
 	const struct readiness_reason *why = readiness_blocker(r);
@@ -268,8 +273,6 @@ static void sum_up(const struct readiness_ctx *w)
 	struct readiness *r = w->r;
 	const struct node *next = model_node(w->m, w->f.candidate_id);
 	char addr[ENDPOINT_TEXT_BYTES];
-	r->next_id = w->f.candidate_id;
-	r->has_next = w->f.candidate_id != 0 || w->f.tie;
 	if (r->running)
 		r->lead = 0;
 	else
@@ -306,6 +309,12 @@ static void begin(struct readiness_ctx *w, const struct model *m, const struct g
 		out->conditions[id].state = READY_UNKNOWN;
 		out->conditions[id].evidence[0] = '\0';
 	}
+}
+
+static void note_candidate(const struct readiness_ctx *w)
+{
+	w->r->next_id = w->f.candidate_id;
+	w->r->has_next = w->f.candidate_id != 0 || w->f.tie;
 }
 
 /* The conditions in the order of evaluation. The candidate comes first, because the others need it. */
@@ -392,6 +401,7 @@ void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, 
 		for (const struct requirement *one = proof; one->prove != NULL; one++) {
 			w.condition = one->id;
 			one->prove(&w);
+			note_candidate(&w);
 		}
 		w.condition = CONDITION_NONE;
 		judge_permissions(&w);

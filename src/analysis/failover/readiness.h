@@ -57,6 +57,8 @@ const struct readiness_reason *readiness_reason(const struct readiness *r, enum 
 bool readiness_lead_is(const struct readiness *r, enum problem_kind kind);
 /* Why nobody would replace the master; NULL: somebody may. That a failover runs already is no reason. */
 const struct readiness_reason *readiness_blocker(const struct readiness *r);
+/* True if the servers would promote a replica, whatever its data. A verdict "no" then means unsafe. */
+bool readiness_elects(const struct readiness *r);
 /* Sentinels keep retrying even without a candidate, so a running failover may be stuck too. */
 bool readiness_is_stuck(const struct model *m, const struct group *g, const struct readiness *r);
 

@@ -169,7 +169,7 @@ static bool has_synced_replica(const struct readiness_ctx *w)
 	return false;
 }
 
-/* Once the master has failed, "no" would be wrong: the servers do promote such a replica. */
+/* The verdict is "no" while there is time to act, although the servers do promote such a replica. */
 static void object_unsynced(struct readiness_ctx *w, const struct node *n, const char *said)
 {
 	if (readiness_master_is_gone(w) || has_synced_replica(w))
@@ -177,6 +177,14 @@ static void object_unsynced(struct readiness_ctx *w, const struct node *n, const
 	else if (!readiness_reason(w->r, PROBLEM_NO_HEALTHY_REPLICA))
 		READINESS_REASON(w, said, PROBLEM_NO_HEALTHY_REPLICA, .ready = READY_NO,
 				 .other_id = n->id);
+}
+
+/* Returns the words that lead from the candidate's name to its flaw. */
+static const char *promotion_words(const struct readiness_ctx *w, enum sync sync)
+{
+	if (sync == SYNC_CONNECTING || !readiness_elects(w->r))
+		return "";
+	return w->r->next_id != 0 ? "would be promoted, but " : "may be promoted, but ";
 }
 
 static void object(struct readiness_ctx *w, const struct node *n, struct currency c)
@@ -195,7 +203,7 @@ static void object(struct readiness_ctx *w, const struct node *n, struct currenc
 
 	if (c.sync < SYNC_CONNECTING)
 		return;
-	text_format(said, sizeof(said), "%s%s%s", texts[c.sync],
+	text_format(said, sizeof(said), "%s%s%s%s", promotion_words(w, c.sync), texts[c.sync],
 		    c.sync == SYNC_BEHIND ? units_age(c.behind_ms, age) : "",
 		    is_empty ? ", and is empty" : "");
 	if (c.sync >= SYNC_COPYING)

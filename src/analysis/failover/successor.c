@@ -617,7 +617,7 @@ static const char *wait_advice(const struct model *m, const struct node *n, char
 	struct phase_progress progress = node_phase_progress(m, n);
 	char time[UNITS_BYTES];
 
-	if (progress.stalled_ms != 0)
+	if (progress.stalled_ms != 0 || server_phase_keeps_failing(m, n))
 		out[0] = '\0';
 	else if (progress.left_ms >= 1000)
 		text_format(out, size, "wait about %s", units_age(progress.left_ms, time));
@@ -638,6 +638,8 @@ static bool is_not_ready(const struct model *m, const struct node *n, struct suc
 	else if (server_was_loading(n))
 		report(out, SUCCESSOR_WORSE, wait_advice(m, n, advice, sizeof(advice)),
 		       "still loads its data");
+	else if (full_resync_is_running(m, n) && server_phase_keeps_failing(m, n))
+		report(out, SUCCESSOR_WORSE, "", "cannot copy its master's data");
 	else if (full_resync_is_running(m, n))
 		report(out, SUCCESSOR_WORSE, wait_advice(m, n, advice, sizeof(advice)),
 		       "still copies its master's data");

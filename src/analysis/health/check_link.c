@@ -251,8 +251,9 @@ bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct pro
 	count = contact_count_servers(m, d, &share_host);
 	if (d->contact.back_ms != 0)
 		kind = PROBLEM_RECONNECTING;
-	else if (share_host)
-		kind = PROBLEM_NO_CONTACT_WITH_HOST;
-	problem_add(list, kind, NULL, d->contact.since_ms)->count = (int64_t)count;
+	struct problem *p = problem_add(list, kind, NULL, d->contact.since_ms);
+
+	p->count = (int64_t)count;
+	p->what = share_host;
 	return true;
 }

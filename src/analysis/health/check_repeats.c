@@ -1,12 +1,12 @@
-/* Checks for repeated restarts, reconnections, failed saves and failovers. */
+/* Checks for repeated restarts, silences, reconnections, failed saves and failovers. */
 #include "analysis/health/health_checks.h"
 
+#include "analysis/maintenance/host.h"
+#include "model/inventory/node_labels.h"
 #include "model/failover/failovers.h"
 #include "model/load/slow_calls.h"
 #include "model/replication/full_resync.h"
 
-#define RESTARTS_LEAST  3
-#define GAPS_OVER       4
 #define FAILOVERS_LEAST 3
 #define YOUNG_S         600
 #define YOUNG_GAP_S     20
@@ -18,18 +18,39 @@ static void add_streak(struct problems *list, enum problem_kind kind, const stru
 	problem_add(list, kind, n, s->first_ms)->count = s->count;
 }
 
-/* A restart loop counts as ended after GAPS_OVER average intervals without a restart. */
-static bool is_restart_loop(const struct node *n, int64_t now_ms)
+static bool keeps_going_silent(const struct node *n, int64_t now_ms)
 {
-	const struct streak *s = &n->restarts;
-
-	return s->count >= RESTARTS_LEAST && streak_is_active(s, RESTARTS_GAP_MS, now_ms) &&
-	       now_ms - s->last_ms <= GAPS_OVER * (s->last_ms - s->first_ms) / (s->count - 1);
+	return streak_is_loop(&n->silences, SILENCES_GAP_MS, now_ms);
 }
 
-void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list)
+/*
+ * True if all servers on n's host keep going silent, and n is the first of them. If no other server
+ * has kept answering, the fault may be in redoubt's own network.
+ */
+static bool stands_for_flapping_host(const struct model *m, const struct node *n, int64_t now_ms)
 {
-	if (is_restart_loop(n, now_ms))
+	bool has_steady_server = false;
+
+	if (!keeps_going_silent(n, now_ms))
+		return false;
+	FOR_EACH_NODE(other, m, n->deployment_id) {
+		bool is_steady = !keeps_going_silent(other, now_ms);
+
+		if (other->link.last_reply_ms == 0 || node_was_replaced(other))
+			continue;
+		if ((is_steady || other->id < n->id) && nodes_share_host(n, other))
+			return false;
+		has_steady_server |= is_steady;
+	}
+	return has_steady_server;
+}
+
+void find_node_repeats(const struct model *m, const struct node *n, int64_t now_ms,
+		       struct problems *list)
+{
+	if (stands_for_flapping_host(m, n, now_ms))
+		add_streak(list, PROBLEM_HOST_FLAPS, n, &n->silences);
+	if (streak_is_loop(&n->restarts, RESTARTS_GAP_MS, now_ms))
 		add_streak(list, PROBLEM_RESTARTS, n, &n->restarts);
 	if (link_is_flapping(&n->relinks, now_ms))
 		add_streak(list, PROBLEM_RELINKS, n, &n->relinks);

@@ -1,4 +1,5 @@
 #include "analysis/health/health_checks.h"
+#include "analysis/sentinel/tilt.h"
 
 #include <string.h>
 
@@ -96,8 +97,11 @@ bool node_is_stale(const struct node *n, int64_t now_ms, int64_t interval_ms)
 
 static void find_sentinel_troubles(const struct model *m, const struct node *n, struct problems *list)
 {
-	if (n->info_at_ms != 0 && n->info.sentinel_tilt == 1)
-		problem_add(list, PROBLEM_IN_TILT, n, 0);
+	if (n->info_at_ms != 0 && n->info.sentinel_tilt == 1) {
+		int64_t ends_ms = sentinel_tilt_ends_ms(m, n), left_ms = ends_ms - model_now_ms(m);
+
+		problem_add(list, PROBLEM_IN_TILT, n, 0)->needed = ends_ms != 0 && left_ms >= 1000 ? left_ms : 0;
+	}
 	if (n->masters_at_ms != 0 && n->masters_listed == 0)
 		problem_add(list, PROBLEM_WATCHES_NOBODY, n, 0);
 	if (n->event_link.lost_ms != 0)
@@ -242,7 +246,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	}
 	if (n->info_at_ms == 0 && !is_master)
 		find_reported_link(m, n, list);
-	find_node_repeats(n, now_ms, list);
+	find_node_repeats(m, n, now_ms, list);
 	if (!is_master && other == NULL)
 		find_resync_risk(m, n, now_ms, list);
 	if (g == NULL && !n->is_sentinel)

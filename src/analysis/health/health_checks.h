@@ -28,7 +28,8 @@ bool node_is_down_by_disk_error(const struct node *n);
 /* Checks the Sentinels' report on a replica that redoubt cannot query. */
 void find_reported_link(const struct model *m, const struct node *n, struct problems *list);
 /* Checks for repeated restarts, lost replica links and failed saves. */
-void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list);
+void find_node_repeats(const struct model *m, const struct node *n, int64_t now_ms,
+		       struct problems *list);
 /*
  * Checks for a client that still sends PUBLISH to n after n was demoted to a replica. The new
  * master's subscribers do not get those messages.

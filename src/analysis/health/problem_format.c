@@ -14,6 +14,7 @@
 #include "analysis/load/stalls.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/remedy/cli_name.h"
+#include "model/inventory/node_labels.h"
 
 struct expansion {
 	const struct format_ctx *s;
@@ -56,6 +57,7 @@ static enum placeholder_result name_placeholder(const struct format_ctx *s, cons
 		const char *word;
 		uint32_t node_id, group_id;
 	} names[] = {{"node", p->node_id, 0},
+		     {"host name", p->node_id, 0},
 		     {"other", p->other_id, 0},
 		     {"one", p->count == 1 ? p->node_id : 0, 0}, /* only if count is 1 */
 		     {"group", 0, p->group_id},
@@ -66,7 +68,10 @@ static enum placeholder_result name_placeholder(const struct format_ctx *s, cons
 			const struct node *n = s->m ? model_node(s->m, names[i].node_id) : NULL;
 			const struct group *g = s->m ? model_group(s->m, names[i].group_id) : NULL;
 
-			if (n)
+			if (n && is(word, "host name"))
+				text_format(out, size, "%s",
+					    s->names ? node_short_host(s->m, n) : node_host(n));
+			else if (n)
 				problem_node_name(s, n, out);
 			else if (g)
 				text_format(out, size, "%s", g->name);
@@ -191,6 +196,8 @@ static enum placeholder_result context_placeholder(const struct format_ctx *s,
 		text_format(out, size, "all %lld", (long long)p->count);
 	else if (is(word, "said"))
 		text_format(out, size, "%s", s->said ? s->said : "");
+	else if (is(word, "only host")) /* of all servers with which redoubt has lost contact */
+		text_format(out, size, "%s", p->what != 0 ? "the servers' host" : "");
 	else if (is(word, "cli"))
 		text_format(out, size, "%s", cli_name());
 	else if (is(word, "who"))

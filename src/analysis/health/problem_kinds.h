@@ -27,9 +27,8 @@
 #define NODE_DATA_LOSS(id, ...)                                                                    \
 	NODE_PROBLEM(id, .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, __VA_ARGS__)
 
-#define REPAIR                                                                                     \
-	"[{can repair}type :repair to clean up the switchover|repair the switchover in a session " \
-	"that may change servers]"
+#define REPAIR(goal)                                                                               \
+	"[{can repair}type :repair to " goal "|" goal " in a session that may change servers]"
 #define UNOWNED_SLOTS    "see \"Slots without an owner\" in the runbook"
 #define FINISH_MIGRATION "finish the migration[{in full} (:to-copy shows the steps)]"
 #define SAVE_AGAIN       "BGSAVE once it can write to its disk again[{in full} ({disk facts})]"
@@ -49,22 +48,16 @@
 	PROBLEM(id, .name = "no-contact", .event = EVENT_NO_CONTACT,                               \
 		.category = CATEGORY_NO_CONTACT, .state = "NO CONTACT", .alert = ALERT_UNKNOWN,    \
 		.health = HEALTH_UNKNOWN, .ready = READY_UNKNOWN, __VA_ARGS__)
-CONTACT_PROBLEM(NO_CONTACT,
-		.words = "redoubt's network or the whole deployment is down: none of {count} "
-			 "servers has answered{for}",
-		.line = "redoubt's network or the whole deployment is down: none of {count} "
-			"servers has answered{for}",
-		.brief = "redoubt's network or all servers are down{for}", .todo = UNCONFIRMED)
-CONTACT_PROBLEM(
-    NO_CONTACT_WITH_HOST,
-    .words =
-	"redoubt's network or the servers' host is down: none of {count} servers has answered{for}",
-    .line =
-	"redoubt's network or the servers' host is down: none of {count} servers has answered{for}",
-    .brief = "redoubt's network or the servers' host is down{for}", .todo = UNCONFIRMED)
+#define NONE_ANSWERS                                                                               \
+	"redoubt's network or [{only host}|the whole deployment] is down: none of {count} "        \
+	"servers has answered{for}"
+CONTACT_PROBLEM(NO_CONTACT, .words = NONE_ANSWERS, .line = NONE_ANSWERS,
+		.brief = "redoubt's network or [{only host} is|all servers are] down{for}",
+		.todo = UNCONFIRMED)
 CONTACT_PROBLEM(RECONNECTING, .words = "redoubt is reconnecting to the servers",
 		.line = "redoubt is reconnecting to the servers")
 #undef CONTACT_PROBLEM
+#undef NONE_ANSWERS
 #undef UNCONFIRMED
 NODE_PROBLEM(OUT_OF_CONTACT, .name = "no-contact", .health = HEALTH_UNKNOWN,
 	     .words = "no contact{for}", .brief = "no contact")
@@ -172,10 +165,10 @@ PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER
 	.line = "all nodes are replicas[ until {manager} promotes one|, and refuse writes]",
 	.evidence = EVIDENCE_ROLES)
 NODE_CRITICAL(MASTER_OF_ITSELF, .name = "not-master", .is_logged = true, .state = "NO WRITES",
-	      .words = "replicates from itself and refuses writes[; {todo}]",
+	      .is_repairable = true, .words = "replicates from itself and refuses writes[; {todo}]",
 	      .line = "{node} should be master, but replicates from itself",
-	      .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair",
-	      .evidence = EVIDENCE_ROLES, .remedies = {REMEDY_REPAIR})
+	      .brief = "{node} replicates from itself", .todo = REPAIR("make it master again"),
+	      .action = "repair", .evidence = EVIDENCE_ROLES, .remedies = {REMEDY_REPAIR})
 NODE_CRITICAL(MASTER_OF_ITSELF_STALE, .name = "not-master", .state = "NO WRITES",
 	      .words = "replicates from itself, and lacks the data of its replicas",
 	      .brief = "{node} replicates from itself")
@@ -403,14 +396,14 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 PROBLEM(SWITCHOVER_UNFINISHED, .name = "switchover-unfinished", .is_logged = true,
 	.health = HEALTH_WARNING, .words = "a switchover was not finished[; {todo}]",
 	.line = "a switchover was not finished[ (started {duration} ago)]",
-	.brief = "a switchover was not finished", .todo = REPAIR, .action = "repair",
-	.remedies = {REMEDY_REPAIR})
+	.brief = "a switchover was not finished", .todo = REPAIR("clean up the switchover"),
+	.action = "repair", .remedies = {REMEDY_REPAIR})
 NODE_WARNING(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .condition = CONDITION_DATA,
 	     .is_logged = true, .is_repairable = true, .ready = READY_DOUBTFUL,
 	     .words = "replicates from itself, so its data is stale",
 	     .line = "{node} replicates from itself, so its data is stale",
-	     .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair",
-	     .evidence = EVIDENCE_ROLES, .remedies = {REMEDY_REPAIR})
+	     .brief = "{node} replicates from itself", .todo = REPAIR("reattach the replica"),
+	     .action = "repair", .evidence = EVIDENCE_ROLES, .remedies = {REMEDY_REPAIR})
 
 /* --- Sentinels that cannot do their work; JSON lists these names as faults --- */
 
@@ -596,7 +589,8 @@ PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words =
 
 NODE_WARNING(RESTARTS, .name = "restarts", .is_logged = true, .event = EVENT_RESTARTED,
 	     .words = "restarted {count} times in {time}[: {why it ends}]",
-	     .brief = "restarted {count} times", .evidence = EVIDENCE_DATA)
+	     .brief = "restarted {count} times", .todo = "read the log of {node}",
+	     .evidence = EVIDENCE_DATA)
 NODE_WARNING(
     HIDDEN, .name = "hidden", .is_logged = true,
     .words = "[not reachable at this address, which {several} replicas "
@@ -626,6 +620,11 @@ NODE_PROBLEM(UNREACHABLE, .name = "unreachable", .alert = ALERT_NO_MASTER,
 NODE_PROBLEM(DOWN_UNCHECKED, .name = "down-unchecked", .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "down{age}, not checked from here yet",
 	     .brief = "down", .family = FAMILY_DOWN, .evidence = EVIDENCE_PEER_FLAGS)
+PROBLEM(
+    HOST_FLAPS, .name = "host-flaps", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "host {host name} went silent {count} times in {time}",
+    .brief = "{host name} went silent {count} times",
+    .todo = "read the kernel log of host {host name}[{in full}, and check its network and load]")
 NODE_WARNING(PROTECTED_MODE, .name = "protected-mode",
 	     .words = "is in protected mode: other hosts get DENIED", .brief = "in protected mode",
 	     .line = "{node} is in protected mode and rejects other hosts",
@@ -686,8 +685,9 @@ NODE_CRITICAL(CALLED_DOWN, .name = "called-down", .is_repairable = true,
 NODE_WARNING(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSED,
 	     .words = "{denied}", .line = "{kind of} {node}: {denied}")
 NODE_WARNING(IN_TILT, .name = "tilt", .event = EVENT_TILT,
-	     .words = "is in TILT mode, and starts no failover", .brief = "is in TILT mode",
-	     .evidence = EVIDENCE_TILT)
+	     .words = "is in TILT mode, and starts no failover until 30 s after its last stall",
+	     .brief = "is in TILT mode", .evidence = EVIDENCE_TILT,
+	     .facts = "TILT mode ends by itself [in about {left}|30 s after the last stall]")
 NODE_WARNING(WATCHES_NOBODY, .name = "watches-nobody", .words = "watches no master[. {todo}]",
 	     .todo = "SENTINEL MONITOR a master, or stop it", .remedies = {REMEDY_CONFIG_FILE})
 NODE_WARNING(NO_EVENTS, .name = "no-events", .words = "sends no events: {event reason}",
@@ -706,7 +706,7 @@ NODE_WARNING(
     .brief = "lacks the module[ {module}]",
     .todo = "load the missing module[{in full} at {node} (loadmodule) before any full resync]",
     .remedies = {REMEDY_VERSIONS})
-NODE_WARNING(RESYNC_FAILS, .name = "resync-fails", .todo = "{sync advice}",
+NODE_WARNING(RESYNC_FAILS, .name = "resync-fails", .todo = "[{sync advice}|read the log of {node}]",
 	     .event = EVENT_REPLICA_STUCK, .category = CATEGORY_CANNOT_SYNC, .words = "{sync}",
 	     .brief = "[{resync repeats}|full resync fails]", .family = FAMILY_REPLICATION,
 	     .evidence = EVIDENCE_RESYNCS, .facts = "{link facts}")
@@ -915,7 +915,7 @@ PROBLEM(NO_SENTINEL, .name = "no-sentinel", .health = HEALTH_WARNING, .ready = R
 	.relation = RELATION_SYMPTOM)
 PROBLEM(SENTINELS_TILT, .name = "sentinels-tilt", .ready = READY_DOUBTFUL,
 	.words = "{count} {Sentinel is|Sentinels are} in TILT mode after a hang or a clock jump, "
-		 "and cannot fail over",
+		 "and cannot fail over for up to 30 s",
 	.line = "{count} of {of} Sentinels pause for 30 s after a hang or a jump of the clock")
 PROBLEM(SENTINELS_UNKNOWN, .name = "sentinels-unknown", .ready = READY_UNKNOWN,
 	.words = "redoubt is rejected by {count} of {of} Sentinels", .evidence = EVIDENCE_SENTINELS)

@@ -1,6 +1,10 @@
 #include "analysis/maintenance/spare_replicas.h"
 
+#include <strings.h>
+
 #include "analysis/drift/resync_check.h"
+#include "analysis/failover/ranking.h"
+#include "analysis/maintenance/fault_domains.h"
 #include "analysis/maintenance/host.h"
 #include "base/mem.h"
 #include "model/store.h"
@@ -146,4 +150,66 @@ bool spare_replica_find(const struct model *m, const struct group *needy_shard,
 			*out = s;
 	}
 	return out->node != NULL;
+}
+
+/* --- exchanges -------------------------------------------------------------------------------- */
+
+enum separation { SAME_HOST, OTHER_HOST, OTHER_ZONE };
+
+static enum separation separation_of(const struct model *m, const struct node *a,
+				     const struct node *b)
+{
+	const char *ours = zone_of(m, a), *theirs = zone_of(m, b);
+
+	if (nodes_share_host(a, b))
+		return SAME_HOST;
+	return ours && theirs && strcasecmp(ours, theirs) != 0 ? OTHER_ZONE : OTHER_HOST;
+}
+
+/* Returns the master of n, if n is a promotable cluster replica in sync with an owner of slots. */
+static const struct node *master_to_leave(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	if (!n->member || !node_answers(n) || n->info.master_link_up != 1 || ranking_is_barred(n))
+		return NULL;
+	return node_has_slots(master) && node_answers(master) ? master : NULL;
+}
+
+static bool can_exchange(const struct model *m, const struct node *master,
+			 const struct replica_swap *s)
+{
+	enum separation after = separation_of(m, s->their_master, s->ours);
+	char remedy[RESYNC_REMEDY_BYTES];
+
+	if (after == SAME_HOST || after < separation_of(m, s->their_master, s->theirs))
+		return false;
+	return !resync_check(s->ours, s->their_master, OBSTACLE_NONE, remedy) &&
+	       !resync_check(s->theirs, master, OBSTACLE_NONE, remedy);
+}
+
+bool replica_swap_find(const struct model *m, const struct group *g, struct replica_swap *out)
+{
+	const struct node *master = model_node(m, g->master_id), *ours = NULL;
+	enum separation best = SAME_HOST;
+
+	*out = (struct replica_swap){0};
+	FOR_EACH_MEMBER(n, m, g) {
+		if (!master || n == master)
+			continue;
+		if (master_to_leave(m, n) == master)
+			ours = n;
+		if (separation_of(m, master, n) > best)
+			best = separation_of(m, master, n);
+	}
+	FOR_EACH_NODE(n, m, g->deployment_id) {
+		const struct replica_swap s = {ours, n, master_to_leave(m, n)};
+
+		if (!ours || !s.their_master || s.their_master == master ||
+		    separation_of(m, master, n) <= best || !can_exchange(m, master, &s))
+			continue;
+		best = separation_of(m, master, n);
+		*out = s;
+	}
+	return out->theirs != NULL;
 }

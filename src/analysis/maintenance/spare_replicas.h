@@ -1,6 +1,6 @@
 /*
  * Finds cluster masters without a replica, and spare nodes that could become their replica without
- * leaving another master with none.
+ * leaving another master with none. Also finds two replicas that should exchange their masters.
  */
 #ifndef MAINTENANCE_SPARE_REPLICAS_H
 #define MAINTENANCE_SPARE_REPLICAS_H
@@ -32,5 +32,15 @@ bool spare_replica_check(const struct model *m, const struct group *needy_shard,
  * as that shard's master is the last choice. Returns false if there is no spare node. */
 bool spare_replica_find(const struct model *m, const struct group *needy_shard,
 			struct spare_replica *out);
+
+struct replica_swap {
+	const struct node *ours, *theirs, *their_master;
+};
+
+/*
+ * Finds the exchange that best moves a replica of the shard g off its master's host or zone, and
+ * leaves the other shard as well spread as before. Returns false if there is none.
+ */
+bool replica_swap_find(const struct model *m, const struct group *g, struct replica_swap *out);
 
 #endif

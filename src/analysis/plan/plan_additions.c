@@ -1,6 +1,8 @@
 /* Decides when a step may add a replica or a Sentinel to a group. */
 #include "analysis/plan/plan_private.h"
 
+#include "analysis/reach/cause.h"
+
 static bool adds_replica(const struct draft *step)
 {
 	enum plan_form form = step->server.form;
@@ -23,6 +25,14 @@ static bool is_in_group_of(const struct draft *step, const struct draft *additio
 	       addition->server.group_id == 0;
 }
 
+/* A master that its peers do not reach may have been replaced, and rejoins its shard as a replica. */
+static bool has_cut_off_master(const struct planner *p)
+{
+	const struct root_cause *cause = root_cause_in_network(p->m, p->d);
+
+	return p->d->cluster && cause && cause->masters + cause->old_masters > 0;
+}
+
 /* True if the step brings back a server like the one that `addition` asks for. */
 static bool returns_member(const struct planner *p, const struct draft *step,
 			   const struct draft *addition)
@@ -30,7 +40,9 @@ static bool returns_member(const struct planner *p, const struct draft *step,
 	const struct form_row *row = form_row(step->server.form);
 	const struct node *n = model_node(p->m, step->server.node_id);
 
-	if (!n || row->is_hold || step->server.form == STEP_REPAIR_NETWORK)
+	if (step->server.form == STEP_REPAIR_NETWORK)
+		return adds_replica(addition) && has_cut_off_master(p);
+	if (!n || row->is_hold)
 		return false;
 	/* The operator has given up the Sentinel that this step replaces. */
 	if (addition->server.form == STEP_ADD_SENTINEL)

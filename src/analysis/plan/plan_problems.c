@@ -125,7 +125,7 @@ static void plan_fix(struct planner *p, const struct problem *found, bool is_fir
 	struct chain c;
 
 	if (!todo || (cause && problem_is_symptom(about) && !cause->is_only_replication &&
-		      about->kind != PROBLEM_OUT_OF_REACH && about->kind != PROBLEM_BUS_CLOSED))
+		      about->kind != PROBLEM_OUT_OF_REACH))
 		return;
 	/* The cause's own step names the port. */
 	if (about->kind == PROBLEM_SENTINELS_APART &&

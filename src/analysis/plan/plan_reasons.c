@@ -8,6 +8,7 @@
 
 #include "analysis/maintenance/host.h"
 #include "analysis/reach/cause.h"
+#include "analysis/state/transition.h"
 
 /* A supervisor that takes longer has probably given up. */
 #define SUPERVISOR_MS 10000
@@ -105,6 +106,11 @@ static bool repairs_cause(const struct planner *p, const struct draft *step,
 {
 	if (symptom->kind == PROBLEM_SLOTS_UNCOVERED || symptom->kind == PROBLEM_SLOTS_DROPPED)
 		return restores_owner(p, step, symptom);
+	/* The log is needless if a fault of that server is known, and a start points to it anyway. */
+	if (symptom->kind == PROBLEM_RESTARTS)
+		return step->server.node_id == symptom->node_id &&
+		       step->about.kind != symptom->kind &&
+		       (is_fix(step) || form_row(step->server.form)->kind == PLAN_START);
 	/* The fence of an unfinished switchover stays, however many replicas return. */
 	if (problem_advice(p->m, symptom) == problem_row(PROBLEM_REPLICAS_FEW))
 		return restores_replica(step, symptom);
@@ -145,6 +151,13 @@ static bool is_left_to_supervisor(struct planner *p, const struct draft *step)
 		return false;
 	return chain_problem(&c, PROBLEM_RESTARTS, n) &&
 	       p->now_ms - n->link.lost_ms < SUPERVISOR_MS;
+}
+
+/* Unless writes wait for that server, the problem of its repeated failures has the better step. */
+static bool is_left_to_log(const struct planner *p, const struct draft *step)
+{
+	return step->server.form == STEP_CHECK_STALLED && !step->is_urgent && server_of(p, step) &&
+	       server_phase_keeps_failing(p->m, server_of(p, step));
 }
 
 /* --- repetitions ------------------------------------------------------------------------------ */
@@ -271,7 +284,8 @@ void plan_require_reasons(struct planner *p)
 			    yields_to_cause(p, step) ||
 			    !holds(p, step, problem_advice(p->m, &step->about)->when);
 		else
-			step->is_dropped |= is_left_to_supervisor(p, step);
+			step->is_dropped |=
+			    is_left_to_supervisor(p, step) || is_left_to_log(p, step);
 	}
 	for (size_t i = 0; i < p->count; i++) {
 		struct draft *step = p->drafts[i];

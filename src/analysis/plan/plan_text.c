@@ -295,7 +295,8 @@ static void name_fix_subject(const struct format_ctx *s, const struct plan_step 
 
 	out[0] = '\0';
 	/* This advice names its own subject, which is not the problem's server. */
-	if (s->names && step->about.kind == PROBLEM_WRITES_KEPT)
+	if ((s->names && step->about.kind == PROBLEM_WRITES_KEPT) ||
+	    step->about.kind == PROBLEM_HOST_FLAPS)
 		return;
 	/* A repair applies to the whole group. */
 	if (s->names && advice->action && strcmp(advice->action, "repair") == 0)
@@ -722,6 +723,11 @@ bool plan_form_is_on_host(enum plan_form form)
 	const struct form_row *row = form_row(form);
 
 	return row->answers[0] != ANSWER_NONE || row->kind == PLAN_STOP || form == STEP_REBUILD;
+}
+
+enum operator_answer plan_form_answer(enum plan_form form)
+{
+	return form_row(form)->answers[0];
 }
 
 bool plan_form_asks_relation(enum plan_form form)

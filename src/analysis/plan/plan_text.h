@@ -32,6 +32,8 @@ void plan_outline(const struct format_ctx *s, const struct plan_step *step, stru
 bool plan_step_waits(const struct model *m, const struct plan_step *step);
 /* True if the form has instructions for a host, or a question that only the operator can answer. */
 bool plan_form_is_on_host(enum plan_form form);
+/* Returns the first answer that the form offers, or ANSWER_NONE. */
+enum operator_answer plan_form_answer(enum plan_form form);
 /* True if the form asks whether two masters belong together: `same` or `separate`. */
 bool plan_form_asks_relation(enum plan_form form);
 /* True if the operator must keep a server's files before the step starts it (kept_files.h). */

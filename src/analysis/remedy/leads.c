@@ -236,6 +236,15 @@ static void add_differences(const struct model *m, const struct problem *about, 
 	}
 }
 
+static void add_save_points(const struct model *m, const struct problem *about, struct leads *out)
+{
+	struct remedy_choice choice = {
+	    .id = REMEDY_CONFIG_SET, .scope = REMEDY_SCOPE_SERVER, .about = *about, .name = "save"};
+
+	if (group_replica_save_points(m, model_group(m, about->group_id), choice.value))
+		leads_add(m, &choice, out);
+}
+
 void leads_of_finding(const struct model *m, uint32_t deployment_id, const struct finding *f,
 		      struct leads *out)
 {
@@ -244,6 +253,8 @@ void leads_of_finding(const struct model *m, uint32_t deployment_id, const struc
 
 	if (f->rule->has_differences)
 		add_differences(m, &about, out);
+	if (strcmp(f->rule->id, "nothing-saved") == 0)
+		add_save_points(m, &about, out);
 	add_row(m, rule_remedies(f->rule->id), &about, out);
 	add_log_if_empty(m, &about, out);
 }

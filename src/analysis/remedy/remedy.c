@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "analysis/failover/ranking.h"
+#include "analysis/maintenance/spare_replicas.h"
 #include "analysis/remedy/setting_names.h"
 #include "model/cluster/functions.h"
 #include "model/cluster/slots.h"
@@ -174,6 +175,17 @@ static void add_master_without_functions(const struct model *m, const struct pro
 	add(out, needs_functions(found, out->source) ? found : NULL);
 }
 
+static void add_swapped(const struct model *m, struct remedy_servers *out)
+{
+	struct replica_swap swap;
+
+	if (!out->group || !replica_swap_find(m, out->group, &swap))
+		return;
+	add(out, swap.ours);
+	out->source = swap.theirs;
+	out->target = swap.their_master;
+}
+
 static void add_servers(const struct model *m, const struct problem *p, enum remedy_place at,
 			struct remedy_servers *out)
 {
@@ -221,6 +233,9 @@ static void add_servers(const struct model *m, const struct problem *p, enum rem
 		break;
 	case AT_NO_FUNCTIONS:
 		add_master_without_functions(m, p, out);
+		break;
+	case AT_SWAPPED:
+		add_swapped(m, out);
 		break;
 	case AT_MIGRATION:
 	case AT_HALF_OPEN:

@@ -32,8 +32,9 @@ enum remedy_place {
 	AT_CLUSTER,       /* a cluster node that responds */
 	AT_EMPTY_MASTER,  /* that server, if it is a cluster's master without slots */
 	AT_NO_FUNCTIONS,  /* a cluster's master that lacks functions; that server, if it is one */
-	AT_MIGRATION,     /* the source of a slot that both sides have open */
-	AT_HALF_OPEN,     /* the source of a slot that only one side has open */
+	AT_SWAPPED,   /* the shard's replica in an exchange that takes it away from its master */
+	AT_MIGRATION, /* the source of a slot that both sides have open */
+	AT_HALF_OPEN, /* the source of a slot that only one side has open */
 };
 
 /* How far a command reaches whose place has several servers. Only the operator changes that. */
@@ -88,8 +89,8 @@ struct remedy_servers {
 	size_t count;
 	size_t omitted; /* with a scope: the servers of the widest one that are not listed */
 	const struct group *group; /* may be NULL */
-	const struct node *target; /* of a migration */
-	const struct node *source; /* of functions */
+	const struct node *target; /* of a migration, or the other master of an exchange */
+	const struct node *source; /* of functions, or the other replica of an exchange */
 	uint16_t slot;
 };
 

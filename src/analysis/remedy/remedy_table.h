@@ -39,8 +39,7 @@ ACTION(SPREAD_MASTERS, AT_NAMED_REPLICA, WHEN_NOT_MASTER, "failover", "switch ov
        .risk = NULL)
 ACTION(SAVE, AT_DATA_NODE, WHEN_NOT_STOPPED, "bgsave", "save again, once the cause is fixed",
        .risk = NULL)
-ACTION(REPAIR, AT_MASTER, WHEN_REPORTED, "repair", "finish or roll back the switchover",
-       .risk = NULL)
+ACTION(REPAIR, AT_MASTER, WHEN_REPORTED, "repair", "restore the servers' roles", .risk = NULL)
 ACTION(STOP_SCRIPT, AT_DATA_NODE, WHEN_NOT_STOPPED, "stop-script", "stop the script", .risk = NULL)
 ACTION(REPLICATE, AT_EMPTY_MASTER, WHEN_NOT_STOPPED, "replicate", "make it a replica", .risk = NULL)
 ACTION(MOVE_SPARE, AT_MASTER, WHEN_SPARE_REPLICA, "replicate",
@@ -153,6 +152,14 @@ COMMAND(DEL_NODE, AT_EMPTY_MASTER, WHEN_NOT_STOPPED, "del-node",
 	.changes = "all nodes: that master is reset, and the others forget it",
 	.command = "{cluster cli} --cluster del-node {address} {id}",
 	.risk = "it starts immediately, and gives that master's replicas to other masters")
+/* If a master stayed without a replica for 5 s, the cluster would migrate one back to it. */
+COMMAND(
+    SWAP_REPLICAS, AT_SWAPPED, WHEN_NOT_STOPPED, "swap-replicas",
+    "exchange replicas with another master", .words = "cluster replicate host zone",
+    .changes = "two replicas, which exchange their masters",
+    .shown = "CLUSTER REPLICATE {other id}; then on {source}, CLUSTER REPLICATE {master id}",
+    .command = "{cli} CLUSTER REPLICATE {other id} && {source cli} CLUSTER REPLICATE {master id}",
+    .risk = "both replicas need a full resync, and cannot replace a master until that ends")
 /*
  * No short line does this: `--cluster fix` can delete keys here, and `--cluster reshard` refuses an
  * open slot. The source gets SETSLOT NODE first, because it refuses that while it has keys; the
@@ -280,7 +287,7 @@ SETTING(ENDPOINTS_BY_IP, AT_ALL_NODES, WHEN_NOT_STOPPED, "cluster-preferred-endp
 
 /* --- work on a host --- */
 
-/* No list has this row: it names the host of a step or finding that has no other remedy. */
+/* This row also names the host of a step or finding that has no other remedy. */
 CHECK(LOG, AT_SERVER, WHEN_REPORTED, "read the end of the server's log", .command = NULL)
 CHECK(DISK, AT_SERVER, WHEN_REPORTED, "show the free space and the owner of its data directory",
       .command = "df -h {dir} && ls -la {dir}")

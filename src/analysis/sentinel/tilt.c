@@ -35,18 +35,22 @@ static bool tilt_recurs(const struct model *m, const struct node *n)
 	       model_now_ms(m) - last_stall_ms(n) < CALM_MS;
 }
 
+int64_t sentinel_tilt_ends_ms(const struct model *m, const struct node *n)
+{
+	int64_t ends_ms = last_stall_ms(n) + SENTINEL_TILT_MS;
+	bool is_overdue = model_now_ms(m) > ends_ms + model_late_after(m);
+
+	return is_in_tilt(n) && !is_overdue && !tilt_recurs(m, n) ? ends_ms : 0;
+}
+
 int64_t group_tilt_ends_ms(const struct model *m, const struct group *g)
 {
 	int64_t first_ms = 0;
 
 	FOR_EACH_ANSWERING_VIEW(v, m, g) {
-		const struct node *n = model_node(m, v->sentinel_id);
-		int64_t ends_ms = last_stall_ms(n) + SENTINEL_TILT_MS;
-		bool is_overdue = model_now_ms(m) > ends_ms + model_late_after(m);
+		int64_t ends_ms = sentinel_tilt_ends_ms(m, model_node(m, v->sentinel_id));
 
-		if (!is_in_tilt(n) || is_overdue || tilt_recurs(m, n))
-			continue;
-		if (first_ms == 0 || ends_ms < first_ms)
+		if (ends_ms != 0 && (first_ms == 0 || ends_ms < first_ms))
 			first_ms = ends_ms;
 	}
 	return first_ms;

@@ -10,6 +10,8 @@
 
 #include "model/model.h"
 
+/* Returns when Sentinel n leaves TILT mode, unless it stalls again; 0: it is overdue, or keeps stalling. */
+int64_t sentinel_tilt_ends_ms(const struct model *m, const struct node *n);
 /*
  * Returns when the first of g's Sentinels leaves TILT mode, unless it stalls again. Returns 0 if
  * none is in that mode, or if all keep stalling.

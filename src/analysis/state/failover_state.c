@@ -183,6 +183,14 @@ static void follow_running(const struct model *m, const struct group *g, int64_t
 		s->due_ms = now_ms;
 }
 
+/* After repeated failures, an attempt is worth waiting for only once it has chosen a replica. */
+static bool is_futile(const struct model *m, const struct group *g, const struct failover_state *s)
+{
+	if (s->outlook == FAILOVER_DELAYED || (s->outlook == FAILOVER_RUNNING && s->successor))
+		return false;
+	return group_failover_keeps_failing(m, g);
+}
+
 /* Sets the times and the successor for a master that has failed. */
 static void expect_replacement(const struct model *m, const struct group *g, int64_t now_ms,
 			       struct failover_state *s)
@@ -211,6 +219,8 @@ static void expect_replacement(const struct model *m, const struct group *g, int
 		follow_running(m, g, now_ms, s);
 	if (master)
 		s->expected = expect_new_master(m, g, s->outlook, due_ms);
+	if (is_futile(m, g, s))
+		s->expected.deadline_ms = min_i64(s->expected.deadline_ms, now_ms - 1);
 }
 
 /* True if g's master is lost, or runs but is likely to be replaced by its peers all the same. */
@@ -236,8 +246,10 @@ void group_failover_outlook(const struct model *m, const struct group *g, int64_
 	readiness_of(m, g, now_ms, &out->readiness);
 	out->blocker = find_blocker(m, g, r, has_failed);
 	out->outlook = outlook_of(r, out->blocker, has_failed);
-	if (out->outlook == FAILOVER_IMPOSSIBLE)
+	if (out->outlook == FAILOVER_IMPOSSIBLE) {
+		out->is_unsafe = readiness_elects(r);
 		return;
+	}
 	out->successor = model_node(m, r->next_id);
 	if (has_failed)
 		expect_replacement(m, g, now_ms, out);

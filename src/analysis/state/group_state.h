@@ -137,6 +137,8 @@ struct failover_state {
 	const struct readiness_reason *blocker;
 	/* FAILOVER_IMPOSSIBLE deserves a warning: it is not by design, and not over in seconds. */
 	bool is_missing;
+	/* FAILOVER_IMPOSSIBLE for scripts only: the servers do promote a replica, and lose data. */
+	bool is_unsafe;
 	const struct node *successor; /* NULL: not certain */
 	/* When a failed master is due to be replaced; it may have just passed. 0: unknown or late. */
 	int64_t due_ms;

@@ -6,6 +6,7 @@
 #include "base/number.h"
 #include "model/failover/group_failover.h"
 #include "analysis/failover/latest_failover.h"
+#include "model/replication/full_resync.h"
 #include "model/switchover/unfinished_switchover.h"
 
 /* An estimate for a service manager. Loading is not included: the server answers by then. */
@@ -44,6 +45,14 @@ enum actor group_failover_actor(const struct model *m, const struct group *g)
 
 /* --- one server ------------------------------------------------------------------------------- */
 
+bool server_phase_keeps_failing(const struct model *m, const struct node *n)
+{
+	if (full_resync_is_running(m, n) && full_resync_failures(n) > 0)
+		return true;
+	return server_is_loading(n) && n->restart_cause == RESTART_LOADING &&
+	       streak_is_loop(&n->restarts, RESTARTS_GAP_MS, model_now_ms(m));
+}
+
 struct expectation expect_phase_end(const struct model *m, const struct node *n)
 {
 	struct phase_progress progress = node_phase_progress(m, n);
@@ -52,6 +61,8 @@ struct expectation expect_phase_end(const struct model *m, const struct node *n)
 				.is_for_progress = node_phase(m, n) != SERVER_SHUTTING_DOWN,
 				.deadline_ms = now_ms + progress.patience_left_ms};
 
+	if (server_phase_keeps_failing(m, n))
+		return NO_EXPECTATION;
 	/* A server that only replies LOADING shows no progress. */
 	if (n->link.error == ERROR_LOADING)
 		return expectation_after(ACTOR_SERVER, max_i64(n->link.lost_ms, n->joined_ms),
@@ -277,6 +288,23 @@ struct expectation expect_failover_end(const struct model *m, const struct group
 				  : failover_advanced_ms(m, g);
 
 	return expectation_after(group_failover_actor(m, g), advanced_ms, FAILOVER_STEP_MS);
+}
+
+bool group_failover_keeps_failing(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+	int64_t down_ms = master ? node_down_since(m, master) : 0, failed = 0;
+
+	for (size_t i = model_failover_count(m); down_ms != 0 && i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
+
+		if (f->group_id != g->id)
+			continue;
+		if (failover_replaced_ms(f) != 0 || failover_end_ms(f) < down_ms)
+			break;
+		failed += f->over && !failover_lost_race(m, f);
+	}
+	return failed >= LOOP_LEAST;
 }
 
 /* A step of redoubt's own switchover may wait for the Sentinels' next INFO. */

@@ -17,6 +17,8 @@
 /* Returns who changes the roles in g. In standalone replication, only FAILOVER on the master does. */
 enum actor group_failover_actor(const struct model *m, const struct group *g);
 
+/* True if n loads or resyncs again after repeated failures, so that its progress promises nothing. */
+bool server_phase_keeps_failing(const struct model *m, const struct node *n);
 /* For a server that loads, resyncs or shuts down. */
 struct expectation expect_phase_end(const struct model *m, const struct node *n);
 /* For a member that was added while redoubt watched, and is not yet in service. */
@@ -45,6 +47,8 @@ struct expectation expect_handover(const struct model *m, const struct node *n);
 const struct node *handover_target(const struct model *m, const struct node *n);
 /* FAILOVER ABORT restores the master role, so no other server may have it, or be about to get it. */
 bool handover_can_be_aborted(const struct model *m, const struct node *n);
+/* True if three failovers have ended without a promotion since g's master failed. */
+bool group_failover_keeps_failing(const struct model *m, const struct group *g);
 /* For a failover that a server runs. Each of its phases starts the time again. */
 struct expectation expect_failover_end(const struct model *m, const struct group *g,
 				       int64_t now_ms);

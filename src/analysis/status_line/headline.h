@@ -52,6 +52,7 @@ struct headline {
 	char todo_brief[SENTENCE_BYTES];
 	char hold[SENTENCE_BYTES];       /* what must not be done yet; or "" */
 	char hold_brief[SENTENCE_BYTES]; /* the same without its reason */
+	const char *ask;                 /* when to answer, such as "if gone, "; NULL: do not ask */
 	bool waits;                      /* the operator need not act now */
 	bool names_dead;                 /* the advice is to bring a server back */
 	bool keeps_files;                /* it starts a server whose files must be kept first */
@@ -93,7 +94,7 @@ void headline_advise(const struct format_ctx *s, const struct deployment *d,
  */
 void headline_todo(const struct headline *h, const char *key_name, char *out, size_t size);
 /* The most variants of the advice that headline_todo_forms writes. */
-#define HEADLINE_FORMS      4
+#define HEADLINE_FORMS      5
 #define HEADLINE_TODO_BYTES SENTENCE_BYTES
 /* Writes the advice in variants of decreasing length. Returns their number. */
 size_t headline_todo_forms(const struct headline *h, const char *key_name,

@@ -157,6 +157,23 @@ static void add_step_after_wait(const struct headline_ctx *t, const struct recov
 		}
 }
 
+/* redoubt cannot see what these answers say, so the plan does not advance without them. */
+static const char *ask_for(const struct plan_step *step)
+{
+	switch (plan_form_answer(step->form)) {
+	case ANSWER_NONE:
+		return NULL;
+	case ANSWER_GONE:
+		return "if gone, ";
+	case ANSWER_OFF:
+		return "if off, ";
+	case ANSWER_SAVED:
+		return step->kind == PLAN_BACKUP ? "when done, " : "";
+	default:
+		return "";
+	}
+}
+
 void headline_advise_next(const struct headline_ctx *t)
 {
 	const struct recovery_plan *plan = recovery_plan_of(t->m, t->d, t->now_ms);
@@ -168,7 +185,11 @@ void headline_advise_next(const struct headline_ctx *t)
 		set_step(&t->format, plan, &plan->steps[0], t->h);
 		return;
 	}
-	set_step(&t->format, plan, step_for_statement(t, plan), t->h);
+	const struct plan_step *step = step_for_statement(t, plan);
+
+	set_step(&t->format, plan, step, t->h);
+	if (t->writes.impact >= IMPACT_MAY_WAIT || step->phase == PLAN_WRITES)
+		t->h->ask = ask_for(step);
 	if (t->h->waits && t->h->quotes_lead)
 		add_step_after_wait(t, plan);
 }
@@ -189,13 +210,26 @@ void headline_todo(const struct headline *h, const char *key_name, char *out, si
 	write_advice(h, key_name, h->todo, h->hold, out, size);
 }
 
+/* Writes a form that asks for the step's answer. Returns the number of forms written. */
+static size_t write_asking(const struct headline *h, const char *todo, const char *how,
+			   const char *hold, char out[static HEADLINE_TODO_BYTES])
+{
+	if (!h->ask)
+		return 0;
+	text_format(out, HEADLINE_TODO_BYTES, "%s; %s%s%s%s", todo, h->ask, how,
+		    hold[0] ? "; " : "", hold);
+	return 1;
+}
+
 size_t headline_todo_forms(const struct headline *h, const char *key_name,
 			   char out[static HEADLINE_FORMS][HEADLINE_TODO_BYTES])
 {
 	const char *brief = h->todo_brief[0] ? h->todo_brief : h->todo;
-	size_t count = 0;
+	size_t count = write_asking(h, h->todo, "answer with !", h->hold, out[0]);
 
-	write_advice(h, key_name, h->todo, h->hold, out[count++], HEADLINE_TODO_BYTES);
+	if (count == 0)
+		write_advice(h, key_name, h->todo, h->hold, out[count++], HEADLINE_TODO_BYTES);
+	count += write_asking(h, brief, "press !", h->hold_brief, out[count]);
 	write_advice(h, key_name, brief, h->hold_brief, out[count++], HEADLINE_TODO_BYTES);
 	if (h->hold[0])
 		write_advice(h, key_name, brief, "", out[count++], HEADLINE_TODO_BYTES);

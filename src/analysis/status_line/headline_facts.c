@@ -101,7 +101,11 @@ void headline_word_no_failover(struct headline_ctx *t, const struct group *g,
 	bool lacks_replica = why->kind == PROBLEM_NO_HEALTHY_REPLICA || has_used_replica ||
 			     headline_is_failing_resync(t, why);
 
-	if (lacks_replica && !is_other_group)
+	if (failover->is_unsafe && is_other_group)
+		text_format(out, SENTENCE_BYTES, "failover of %s is unsafe", name);
+	else if (failover->is_unsafe)
+		text_format(out, SENTENCE_BYTES, "failover is unsafe");
+	else if (lacks_replica && !is_other_group)
 		text_format(out, SENTENCE_BYTES, "no replica is ready");
 	else if (is_other_group || t->d->cluster)
 		text_format(out, SENTENCE_BYTES, "no automatic failover of %s", name);
@@ -122,13 +126,24 @@ static bool needs_reason(const struct headline_ctx *t, const struct group *g,
 	return !warns_of_several(t) || headline_lacks_sentinels(why);
 }
 
+/* True if the warning is about the statement's group, where an unsynced replica would be promoted. */
+static bool promotes_unsynced(struct headline_ctx *t, const struct group *g)
+{
+	const struct failover_state *failover = headline_failover(t, g);
+
+	return failover->is_unsafe && g->id == t->about.group_id &&
+	       failover->blocker->problem.kind == PROBLEM_NO_HEALTHY_REPLICA;
+}
+
 void headline_add_no_failover(struct headline_ctx *t, const struct group *g)
 {
 	const struct readiness_reason *why = headline_failover(t, g)->blocker;
 	char warning[SENTENCE_BYTES], reason[SENTENCE_BYTES];
 
 	headline_word_no_failover(t, g, warning);
-	if (needs_reason(t, g, &why->problem)) {
+	if (promotes_unsynced(t, g)) {
+		PUT(warning, "a failover would promote an unsynced replica");
+	} else if (needs_reason(t, g, &why->problem)) {
 		headline_describe_blocker(t, why, reason);
 		ADD(warning, ": %s", reason);
 	}

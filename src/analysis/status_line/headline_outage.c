@@ -50,7 +50,7 @@ static bool report_down(struct headline_ctx *t)
 	t->about.other_id = failover->successor ? failover->successor->id : 0;
 	if (failover->is_overdue)
 		return headline_choose(t, LINE_OVERDUE);
-	switch (failover->outlook) {
+	switch (failover->is_unsafe ? FAILOVER_UNCERTAIN : failover->outlook) {
 	case FAILOVER_READY:
 		return headline_choose(t, has_sentinels ? LINE_SENTINELS_ACT : LINE_REPLICA_ACTS);
 	case FAILOVER_RUNNING:
@@ -171,8 +171,9 @@ static const struct readiness_reason *obstacle_to_state(const struct failover_st
 {
 	const struct readiness *r = &failover->readiness;
 
-	/* If no replica is ready yet, that replica's own problem says more. */
-	if (failover->is_missing && failover->blocker->problem.kind != PROBLEM_NO_HEALTHY_REPLICA)
+	/* If the replica is not ready or not safe, its own problem says more. */
+	if (failover->is_missing && !failover->is_unsafe &&
+	    failover->blocker->problem.kind != PROBLEM_NO_HEALTHY_REPLICA)
 		return failover->blocker;
 	/* Too few Sentinels answer here, but they may still reach each other. */
 	if (readiness_lead_is(r, PROBLEM_SENTINELS_FEW))

@@ -299,6 +299,7 @@ static bool statement_prevents_failover(struct headline_ctx *t)
 /* Adds the missing failover where the status line has room. The master's row always has it. */
 static void add_no_failover(struct headline_ctx *t)
 {
+	bool is_unsafe = headline_failover(t, t->unprotected)->is_unsafe;
 	char warning[SENTENCE_BYTES];
 
 	headline_add_no_failover(t, t->unprotected);
@@ -311,7 +312,8 @@ static void add_no_failover(struct headline_ctx *t)
 	if (t->h->waits || !t->h->todo[0])
 		headline_append(t, t->h->least, NULL, warning);
 	else if (t->h->keeps_files) /* a start is too long for the other forms */
-		headline_append(t, t->h->least, NULL, "no failover");
+		headline_append(t, t->h->least, NULL,
+				is_unsafe ? "unsafe failover" : "no failover");
 }
 
 /* --- the whole line --------------------------------------------------------------------------- */

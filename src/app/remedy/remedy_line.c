@@ -2,7 +2,9 @@
  * The placeholders of remedy_table.h:
  *
  *   {cli}                redis-cli for the server
- *   {source cli}         the same for the master whose functions are copied
+ *   {source cli}         the same for the master whose functions are copied, or the other replica
+ *   {source}             that server's address
+ *   {master id}          the node id of the server's master
  *   {cluster cli}        redis-cli without a server, for --cluster and its {address}
  *   {own client}         the name of the client on the server's own host
  *   {auth}               the option with which MIGRATE logs in to its target
@@ -118,6 +120,8 @@ static void add_group_name(struct writer *w)
 
 static void add_placeholder(struct writer *w, const char *name)
 {
+	char addr[ENDPOINT_TEXT_BYTES];
+
 	if (strcmp(name, "name") == 0)
 		add_word(w, w->choice->name);
 	else if (strcmp(name, "value") == 0)
@@ -126,6 +130,10 @@ static void add_placeholder(struct writer *w, const char *name)
 		add_word(w, w->n->cluster_id);
 	else if (strcmp(name, "other id") == 0)
 		add_word(w, w->servers.target->cluster_id);
+	else if (strcmp(name, "master id") == 0)
+		add_word(w, model_node(w->app->model, w->n->upstream_id)->cluster_id);
+	else if (strcmp(name, "source") == 0)
+		buf_addstr(w->out, endpoint_format(&w->servers.source->addr, addr));
 	else if (strcmp(name, "other host") == 0)
 		add_word(w, w->servers.target->addr.host);
 	else if (strcmp(name, "group") == 0)

@@ -112,7 +112,9 @@ int64_t full_resync_failures(const struct node *n)
 	const struct sync_state *s = &n->sync;
 	bool is_explained = s->has_overflowed || s->has_timed_out || blocks_while_empty(n);
 
-	return s->tries > (is_explained ? 1 : RESYNC_LOOP_FAILURES) ? s->tries - 1 : 0;
+	return s->tries > (is_explained || s->has_failed_unseen ? 1 : RESYNC_LOOP_FAILURES)
+		   ? s->tries - 1
+		   : 0;
 }
 
 bool full_resync_seems_to_fail(const struct model *m, const struct node *n)

@@ -4,7 +4,8 @@
  *
  * A failed resync is reported immediately if the writes during it exceeded
  * client-output-buffer-limit, or if it had stalled; otherwise after three attempts. After a late
- * start, only a replica that has had no link since its own start shows earlier attempts.
+ * start, only a replica that has had no link since its own start shows earlier attempts;
+ * its master's counter then tells whether there may have been three.
  */
 #ifndef REPLICATION_FULL_RESYNC_H
 #define REPLICATION_FULL_RESYNC_H

@@ -129,6 +129,9 @@ static void adopt_attempt(const struct model *m, const struct node *master, stru
 			  (double)from->master_repl_offset / (double)MAX(from->uptime_s, 1));
 
 	s->tries = 1 + has_failed;
+	/* The master's counter includes the first resync of each other replica, and this attempt. */
+	s->has_failed_unseen =
+	    has_failed && from->sync_full - MAX(from->connected_slaves, 1) >= LOOP_LEAST;
 	s->told_ms = s->began_ms = m->now_ms;
 	s->began_offset = MAX(from->backlog_first_byte_offset, 0);
 	s->has_overflowed =
@@ -387,7 +390,7 @@ static void track_link(struct model *m, struct node *n, const struct info_facts 
 	int64_t since_ms;
 	bool link_ok = f->role != ROLE_REPLICA || f->master_link_up == 1;
 	if (link_ok && m->now_ms - s->told_ms >= LINK_STABLE_MS)
-		s->tries = s->began_ms = 0;
+		s->tries = s->began_ms = s->has_failed_unseen = 0;
 	if (s->completed_try > s->tries)
 		s->completed_try = 0;
 	if (link_ok && s->began_ms != 0 && is_online_since(upstream, n, s->began_ms))
@@ -395,8 +398,10 @@ static void track_link(struct model *m, struct node *n, const struct info_facts 
 	if (node_phase(m, n) == SERVER_RECEIVING && node_phase_progress(m, n).stalled_ms != 0)
 		s->has_timed_out = true;
 	/* Failed attempts say nothing about the next master. */
-	if (n->info_at_ms != 0 && !endpoint_equal(&n->info.master, &f->master))
-		s->tries = s->began_ms = s->has_timed_out = s->has_overflowed = 0;
+	if (n->info_at_ms != 0 && !endpoint_equal(&n->info.master, &f->master)) {
+		s->tries = s->began_ms = 0;
+		s->has_timed_out = s->has_overflowed = s->has_failed_unseen = false;
+	}
 	if (link_ok && full_resync_failures(n) == 0 && s->stuck_ms != 0) {
 		s->stuck_ms = 0;
 		if (f->role == ROLE_REPLICA)

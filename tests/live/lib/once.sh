@@ -11,7 +11,8 @@ ONCE_EXEMPT='["data-lost", "data-at-stake", "data-at-old-master", "keys-deleted"
 	"restarts", "saves-fail", "failovers-repeat", "failovers-needless", "clients-missing", "database-gone", "events-gone",
 	"replica-published", "set-split", "shared-history", "old-master-locked", "probe-fails", "no-events",
 	"failover-runs", "failover-ends", "resync-runs", "no-info-again", "late", "lost", "pause-begins",
-	"relinks", "connection-leak", "replicas-missing", "sentinels-missing", "migration-stalled"]'
+	"relinks", "connection-leak", "replicas-missing", "sentinels-missing", "migration-stalled",
+	"host-flaps"]'
 
 declare -A ONCE_ARGS # source: the quoted arguments that lead to its servers
 

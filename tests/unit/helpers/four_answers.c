@@ -193,7 +193,7 @@ static void compare_check(const struct comparison *c, uint32_t group_id, const j
 		action_sent(a, c->now_ms);
 	for (size_t i = 0; i < a->target_count; i++)
 		action_replied(a, c->m, i, ANSWER_OK, "OK", c->now_ms);
-	if (has_line(a, "No automatic failover"))
+	if (has_line(a, "No automatic failover") || has_line(a, "Unsafe failover"))
 		expect(c, lacks_failover(group), "c and the JSON lack the same failover");
 	else if (has_line(a, "Quorum reached"))
 		expect(c, !row_warns, "c warns of a missing failover if the row does");
@@ -208,7 +208,7 @@ static void compare_group_row(const struct comparison *c, const struct topo_row 
 			      const json_t *group)
 {
 	const char *verdict = row->chance.verdict ? row->chance.verdict : "";
-	bool is_denied = strstr(verdict, "NO automatic failover") != NULL;
+	bool is_denied = strstr(verdict, "NO automatic failover") || strstr(verdict, "UNSAFE");
 
 	if (verdict[0])
 		expect(c, is_denied == has_outlook(group, "impossible"),

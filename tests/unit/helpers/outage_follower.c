@@ -2,6 +2,7 @@
 
 #include "actions/plan/step_commands.h"
 #include "analysis/copies/kept_files.h"
+#include "analysis/status_line/headline.h"
 #include "base/text.h"
 
 enum { IDLE_MOST_S = 90, BACKUPS_MOST = (FOLLOW_STEPS_MOST + 1) * OUTAGE_SERVERS };
@@ -393,6 +394,31 @@ static void read_holds(struct follower *f, const struct recovery_plan *plan)
 		}
 }
 
+/* While writes fail, the status line has a step that protects data or restores them, or a wait. */
+static void check_status_line(const struct world *w, const struct deployment *d)
+{
+	const struct recovery_plan *plan = recovery_plan_of(w->m, d, w->now);
+	const struct short_names names = {w->m, d->id};
+	const struct format_ctx format = {.m = w->m, .now_ms = w->now, .names = &names};
+	struct plan_text text;
+	struct headline h;
+	struct verdict v;
+
+	health_deployment(w->m, d, w->now, &v);
+	headline_of_screen(w->m, d, &v, NULL, w->now, &h);
+	if (!strstr(h.effect, "writes fail") || h.waits || (!h.todo[0] && h.note[0]))
+		return;
+	for (const struct plan_step *s = plan->steps; s < plan->steps + plan->step_count; s++) {
+		plan_outline(&format, s, &text);
+		if (!s->is_ready || s->phase > PLAN_WRITES ||
+		    !text_starts_with(h.todo_brief, text.brief))
+			continue;
+		assert_int_equal(h.ask != NULL, text.question[0] != '\0');
+		return;
+	}
+	fail_msg("%s (%s), but the status line has \"%s\"", h.effect, h.text, h.todo);
+}
+
 static bool take_step(struct follower *f)
 {
 	const struct world *w = &f->o->w;
@@ -405,6 +431,7 @@ static bool take_step(struct follower *f)
 		const struct recovery_plan *plan = recovery_plan_of(w->m, d, w->now);
 
 		assert_true(plan->step_count == 0 || plan->steps[0].is_ready);
+		check_status_line(w, d);
 		for (size_t i = 0; i < plan->step_count; i++)
 			if (plan->steps[i].is_ready && try_step(f, &plan->steps[i]))
 				return true;

@@ -146,11 +146,18 @@ enum claim claim_in(const char *text)
 					     "can fail over now: yes",
 					     "redoubt_failover_possible 1",
 					     NULL};
-	static const char *const denials[] = {
-	    "no automatic failover",       "no failover",
-	    "no replica is promoted",      "can fail over now: no",
-	    "no replica is ready",         "no further failover",
-	    "redoubt_failover_possible 0", NULL};
+	static const char *const denials[] = {"no automatic failover",
+					      "no failover",
+					      "no replica is promoted",
+					      "can fail over now: no",
+					      "no replica is ready",
+					      "no further failover",
+					      "redoubt_failover_possible 0",
+					      "unsafe failover",
+					      "UNSAFE failover",
+					      " is unsafe",
+					      "an unsynced replica",
+					      NULL};
 
 	/* A running failover implies no claim on whether a failover is possible. */
 	if (strstr(text, "FAILOVER") || strstr(text, "SWITCHOVER") ||

@@ -81,7 +81,9 @@ static void default_data_age_limit_is_160_seconds(void **state)
 	replica_link_info(&w, 7004, 7001, DOWN_FOR(160));
 	assert_int_equal(passed_over(&w, FORECAST_CRASH), 0);
 	assert_int_equal(ready_7001(&w).conditions[CONDITION_CANDIDATE].state, READY_YES);
-	assert_has(ready_7001(&w).text, "failover may fail: 127.0.0.1:7004 has a lag of 2 m 40 s");
+	assert_has(
+	    ready_7001(&w).text,
+	    "failover may fail: 127.0.0.1:7004 would be promoted, but has a lag of 2 m 40 s");
 	replica_link_info(&w, 7004, 7001, DOWN_FOR(161));
 	struct forecast f = forecast_7001(&w, FORECAST_CRASH);
 	assert_int_equal(f.eligible, 0);

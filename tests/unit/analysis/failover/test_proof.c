@@ -280,7 +280,9 @@ static void no_replica_has_synced(void **state)
 	info_master(&w, 21001, 5000, "");
 	replica(&w, 21002, NEVER_LINKED);
 	replica(&w, 21003, NEVER_LINKED);
-	assert_condition(&w, 21001, CONDITION_DATA, READY_NO, "21002 has not synced");
+	assert_condition(&w, 21001, CONDITION_DATA, READY_NO,
+			 "21002 would be promoted, but has not synced");
+	assert_has(look(&w, 21001).text, "UNSAFE failover: ");
 	world_end(&w);
 }
 
@@ -300,7 +302,8 @@ static void a_chained_candidate_has_the_lag_of_its_upstream(void **state)
 	}
 	for (int port = 26001; port <= 26003; port++)
 		lists(&w, port, good(21002), barred);
-	assert_condition(&w, 21001, CONDITION_DATA, READY_DOUBTFUL, "21002 has a lag of 20 s");
+	assert_condition(&w, 21001, CONDITION_DATA, READY_DOUBTFUL,
+			 "21002 would be promoted, but has a lag of 20 s");
 	world_end(&w);
 }
 
@@ -319,11 +322,13 @@ static void silent_link_is_a_lag(void **state)
 	info_master(&w, 21001, 9000,
 		    "slave0:ip=" HOST ",port=21002,state=online,offset=5000,lag=28\r\n");
 	replica(&w, 21002, INFO_LINKED "master_last_io_seconds_ago:28\r\n");
-	assert_condition(&w, 21001, CONDITION_DATA, READY_DOUBTFUL, "21002 has a lag of 28 s");
+	assert_condition(&w, 21001, CONDITION_DATA, READY_DOUBTFUL,
+			 "21002 would be promoted, but has a lag of 28 s");
 	/* The same if the link fell silent before the first acknowledgement. */
 	info_master(&w, 21001, 9000,
 		    "slave0:ip=" HOST ",port=21002,state=online,offset=0,lag=28\r\n");
-	assert_condition(&w, 21001, CONDITION_DATA, READY_DOUBTFUL, "21002 has a lag of 28 s");
+	assert_condition(&w, 21001, CONDITION_DATA, READY_DOUBTFUL,
+			 "21002 would be promoted, but has a lag of 28 s");
 	world_end(&w);
 }
 

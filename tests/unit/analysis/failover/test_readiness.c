@@ -120,14 +120,14 @@ static void tilted(void **state)
 	struct world w = listed_world();
 	(void)state;
 	tilt(&w, 26001);
-	assert_only(&w, READY_DOUBTFUL, "1 Sentinel in TILT after a hang or a jump of the clock: cannot act");
+	assert_only(&w, READY_DOUBTFUL, "1 Sentinel is in TILT mode after a hang or a clock jump, and cannot fail over for up to 30 s");
 	tilt(&w, 26002);
 	struct readiness r = look(&w);
 	assert_int_equal(r.verdict, READY_DOUBTFUL); /* at the one that is not */
 	assert_string_equal(ready_words(&r), "NO automatic failover");
 	/* Both vote, and neither can call a master down. */
 	assert_int_equal(r.reason_count, 1);
-	assert_has(r.reasons[0].text, "2 Sentinels in TILT");
+	assert_has(r.reasons[0].text, "2 Sentinels are in TILT mode");
 	tilt(&w, 26003);
 	r = look(&w);
 	assert_int_equal(r.verdict, READY_NO);

@@ -446,7 +446,7 @@ static void sentinel_troubles(void **state)
 	struct verdict v;
 	(void)state;
 	message(&w, 26002, "+tilt", "#tilt mode entered");
-	verdict_is(of_node(&w, 26002), HEALTH_WARNING, "TILT: does not act");
+	verdict_is(of_node(&w, 26002), HEALTH_WARNING, "is in TILT mode, and starts no failover until 30 s after its last stall");
 	message(&w, 26002, "-tilt", "#tilt mode exited");
 	verdict_is(of_node(&w, 26002), HEALTH_OK, "");
 	struct link_facts facts = { .state = LINK_FAILED, .events = true };

@@ -200,7 +200,7 @@ static void restarts_are_counted(void **state)
 	assert_healthy(&w);
 	restart(&w, 21002, 3);
 	tick(&w, 1000);
-	assert_warning(&w, "replica 21002 restarted 3 times in 17 s", "");
+	assert_warning(&w, "replica 21002 restarted 3 times in 17 s", "read the log of 21002");
 	/* The warning ends once the replica has stayed up. */
 	tick(&w, RESTARTS_GAP_MS);
 	restart(&w, 21002, 3);
@@ -239,7 +239,7 @@ static void restarts_during_a_load_have_a_short_step(void **state)
 		info_replica_as(&w, id_at(&w, 21002), "standalone", run, HOST, 21001, 5000,
 				"loading:1\r\n");
 	}
-	assert_has(line_of(&w).todo, "wait for 21002 to load");
+	assert_string_equal(line_of(&w).todo, "read the log of 21002");
 	world_end(&w);
 }
 

@@ -8,6 +8,7 @@
 #include "analysis/sentinel/tilt.h"
 #include "analysis/state/transition.h"
 #include "base/text.h"
+#include "model/store.h"
 #include "tests/unit/helpers/outage.h"
 #include "tests/unit/helpers/plan_steps.h"
 #include "tests/unit/helpers/told.h"
@@ -644,6 +645,51 @@ static void a_returned_replica_is_left_to_the_sentinels_only_if_they_are_quick(v
 	}
 }
 
+static void a_load_that_has_failed_three_times_is_not_awaited(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	poll_loading_replica(&w, 1);
+	for (int restarts = 1; restarts <= 3; restarts++) {
+		assert_has(printed_plan(&w), "to load");
+		repeats_note_restart(w.m, node_get(w.m, id_at(&w, 21002)));
+		for (int percent = 1; percent <= 5; percent++)
+			poll_loading_replica(&w, 10 * restarts + percent);
+	}
+	assert_lacks(printed_plan(&w), "wait");
+	assert_has(printed_plan(&w), "read the log of 127.0.0.1:21002");
+	world_end(&w);
+}
+
+static void a_failover_that_has_failed_three_times_is_not_awaited(void **state)
+{
+	struct world w = crashed_master(HOST);
+
+	(void)state;
+	for (int attempt = 1; attempt <= 4; attempt++) {
+		message(&w, 26001, "+try-failover", ABOUT_MASTER);
+		message(&w, 26001, "+elected-leader", ABOUT_MASTER);
+		poll_leader(&w, "select_slave");
+		assert_int_equal(first_form(&w) == STEP_AWAIT_FAILOVER, attempt <= 3);
+		message(&w, 26001, "-failover-abort-slave-timeout", ABOUT_MASTER);
+		tick(&w, 5000);
+	}
+	world_end(&w);
+}
+
+static void tilt_says_when_it_ends(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	infof(&w, id_at(&w, 26003),
+	      INFO_HEAD "sentinel_tilt:1\r\nsentinel_tilt_since_seconds:12\r\n", "sentinel", 26003);
+	assert_has(line_of(&w).text, "30 s after its last stall");
+	assert_string_equal(line_of(&w).note, "TILT mode ends by itself in about 18 s");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -668,6 +714,9 @@ int main(void)
 	    cmocka_unit_test(a_late_start_finds_a_stuck_failover),
 	    cmocka_unit_test(a_failover_is_not_aborted_if_its_target_may_be_master),
 	    cmocka_unit_test(a_returned_replica_is_left_to_the_sentinels_only_if_they_are_quick),
+	    cmocka_unit_test(a_load_that_has_failed_three_times_is_not_awaited),
+	    cmocka_unit_test(a_failover_that_has_failed_three_times_is_not_awaited),
+	    cmocka_unit_test(tilt_says_when_it_ends),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,6 +3,7 @@
 #include "tests/unit/helpers/three_hosts.h"
 
 #include "analysis/health/connect_advice.h"
+#include "tests/unit/helpers/plan_steps.h"
 
 static void silent_host_is_down_or_cut_off(void **state)
 {
@@ -365,6 +366,7 @@ static void blocked_bus_between_hosts_is_a_network_fault(void **state)
 	health_deployment(n.w.m, only_deployment(&n.w), n.w.now, &v);
 	assert_string_equal(problem_row(v.lead.kind)->name, "network");
 	assert_has(line_of(&n.w).todo, "bus ports 17001 and 17002");
+	assert_lacks(printed_plan(&n.w), "open bus port");
 	for (int i = 0; i < 2; i++)
 		strcpy(node_get(n.w.m, id_in(&n.w, hosts[i], 7001 + i))->info.version,
 		       i ? "6.2.7" : "7.2.4");
@@ -583,6 +585,84 @@ static void one_sentinels_loss_does_not_blame_its_host(void **state)
 	world_end(&n.w);
 }
 
+/* The hosts from `first` on stop answering for a while. */
+static void flap(struct net *n, int first)
+{
+	for (int i = 2 * first; i < 2 * HOSTS; i++)
+		lose_server(n, i / 2, i % 2, LINK_SILENT);
+	run(n, 4);
+	memset(n->lost_ms, 0, sizeof(n->lost_ms));
+	for (int i = 2 * first; i < 2 * HOSTS; i++)
+		link_state(&n->w, server(n, i / 2, i % 2), LINK_UP, NULL);
+	run(n, 16);
+}
+
+static void a_host_that_keeps_going_silent_is_named(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	for (int count = 1; count <= 3; count++) {
+		assert_int_equal(line_of(&n.w).health, HEALTH_OK);
+		flap(&n, 2);
+	}
+	assert_string_equal(line_of(&n.w).text, "host " C " went silent 3 times in 1 m 0 s");
+	assert_has(line_of(&n.w).todo, "read the kernel log of host " C);
+	assert_int_equal(plan_in(&n.w)->step_count, 1);
+	run(&n, 70);
+	assert_int_equal(line_of(&n.w).health, HEALTH_OK);
+	world_end(&n.w);
+}
+
+static void no_host_is_blamed_if_all_go_silent(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	for (int count = 1; count <= 3; count++)
+		flap(&n, 0);
+	assert_int_equal(line_of(&n.w).health, HEALTH_OK);
+	world_end(&n.w);
+}
+
+/* A has replaced B, and the bus between them is blocked. C has the other slots. */
+static void report_cut_off_old_master(struct world *w, int host)
+{
+	static const char *const slots[] = {" 0-8000", "", " 8001-16383"};
+	struct cluster_scratch scratch = {0};
+	struct cluster_nodes_facts facts = {0};
+	struct observation o = observe(w, ASK_CLUSTER_NODES, id_in(w, hosts[host], 7001 + host));
+	const char *const ids[] = {CID1, CID2, CID3};
+	char text[768] = "";
+
+	link_state(w, o.node_id, LINK_UP, NULL);
+	info_master_as(w, o.node_id, "cluster", 7001 + host, 10, host ? "" : "sync_full:1\r\n");
+	for (int i = 0; i < HOSTS; i++)
+		snprintf(text + strlen(text), sizeof(text) - strlen(text),
+			 "%s %s:%d@%d %smaster - %lld %lld 1 connected%s\n", ids[i], hosts[i],
+			 7001 + i, 17001 + i, i == host ? "myself," : "",
+			 (i == 1) != (host == 1) ? WALL : 0, WALL + w->now - T0, slots[i]);
+	assert_true(cluster_nodes_parse(&facts, &scratch, text, strlen(text)));
+	o.u.cluster_nodes = &facts;
+	apply(w, &o);
+	cluster_scratch_done(&scratch);
+}
+
+static void blocked_bus_needs_no_new_replica(void **state)
+{
+	struct net n = {.w = world_new()};
+
+	(void)state;
+	target_host(&n.w, A, 7001);
+	for (int i = 0; i < 90; i++) {
+		tick(&n.w, 330);
+		report_cut_off_old_master(&n.w, i % 3);
+	}
+	assert_int_equal(plan_in(&n.w)->steps[0].form, STEP_REPAIR_NETWORK);
+	assert_lacks(printed_plan(&n.w), "replica");
+	world_end(&n.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -617,6 +697,9 @@ int main(void)
 	    cmocka_unit_test(resumed_replica_is_no_blocked_port),
 	    cmocka_unit_test(paused_replica_is_no_blocked_port),
 	    cmocka_unit_test(one_sentinels_loss_does_not_blame_its_host),
+	    cmocka_unit_test(a_host_that_keeps_going_silent_is_named),
+	    cmocka_unit_test(no_host_is_blamed_if_all_go_silent),
+	    cmocka_unit_test(blocked_bus_needs_no_new_replica),
 	};
 
 	if (!headless_ready())

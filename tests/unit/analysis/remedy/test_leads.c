@@ -14,6 +14,7 @@
 #include "analysis/plan/plan_private.h"
 #include "analysis/plan/plan_text.h"
 #include "analysis/remedy/leads.h"
+#include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/findings.h"
 #include "tests/unit/helpers/places.h"
 #include "tests/unit/helpers/slow_stage.h"
@@ -154,6 +155,59 @@ static void piled_masters_lead_to_the_replica_on_the_emptiest_host(void **state)
 	world_end(&w);
 }
 
+static enum remedy_id first_remedy(const struct world *w, const char *id, struct leads *leads)
+{
+	const struct finding *f = find_finding(w, id);
+
+	assert_non_null(f);
+	leads->count = 0;
+	leads_of_finding(w->m, only_deployment(w)->id, f, leads);
+	return leads->items[0].id;
+}
+
+/* Masters on A, B and C. The first has its replica beside it. */
+#define PLACED(second, third)                                                                      \
+	cluster_at(NODE(CID1, A, 7001, "myself,", "master", "-", " 0-5460")                        \
+		       NODE(CID2, B, 7002, "", "master", "-", " 5461-10922")                       \
+			   NODE(CID3, C, 7003, "", "master", "-", " 10923-16383")                  \
+			       NODE(CID4, A, 7004, "", "slave", CID1, "")                          \
+				   NODE(CID5, second, 7005, "", "slave", CID2, "")                 \
+				       NODE(CID6, third, 7006, "", "slave", CID3, ""),             \
+		   (const char *const[]){A, B, C, A, second, third})
+
+static void a_replica_beside_its_master_is_exchanged_if_that_helps(void **state)
+{
+	struct world w = PLACED(A, B);
+	struct leads leads;
+
+	(void)state;
+	assert_int_equal(first_remedy(&w, "replicas-with-master", &leads), REMEDY_SWAP_REPLICAS);
+	assert_has(find_finding(&w, "replicas-with-master")->advice, A ":7004 and " B ":7006");
+	world_end(&w);
+	w = PLACED(A, A);
+	assert_int_equal(first_remedy(&w, "replicas-with-master", &leads), REMEDY_NEW_SERVER);
+	world_end(&w);
+}
+
+static void a_master_that_saves_nothing_gets_its_replicas_save_points(void **state)
+{
+	struct world w = listed_world();
+	struct leads leads;
+
+	(void)state;
+	info_master(&w, 21001, 5000,
+		    LISTED(0, 21002, 5000) "connected_slaves:1\r\naof_enabled:0\r\n"
+					   "db0:keys=12,expires=0,avg_ttl=0\r\n");
+	apply_config_reply(&w, 21001, "save", "");
+	apply_array_reply(&w, 21002, ASK_SETTINGS, "save,");
+	assert_int_equal(first_remedy(&w, "nothing-saved", &leads), REMEDY_APPENDONLY);
+	apply_array_reply(&w, 21002, ASK_SETTINGS, "save,3600 1");
+	assert_int_equal(first_remedy(&w, "nothing-saved", &leads), REMEDY_CONFIG_SET);
+	assert_string_equal(leads.items[0].value, "3600 1");
+	assert_has(find_finding(&w, "nothing-saved")->advice, "CONFIG SET save '3600 1'");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -165,6 +219,8 @@ int main(void)
 	    cmocka_unit_test(no_command_deletes_keys_or_skips_a_confirmation),
 	    cmocka_unit_test(piled_masters_lead_to_the_replica_on_the_emptiest_host),
 	    cmocka_unit_test(acl_rules_have_only_valid_names),
+	    cmocka_unit_test(a_replica_beside_its_master_is_exchanged_if_that_helps),
+	    cmocka_unit_test(a_master_that_saves_nothing_gets_its_replicas_save_points),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

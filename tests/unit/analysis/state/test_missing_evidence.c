@@ -86,7 +86,7 @@ static void snapshot_waits_for_the_cause_of_a_resync_loop(void **state)
 		tick(&w, 1000);
 		poll_resync_loop(&w, disconnections);
 		assert_has(line_of(&w).todo,
-			   disconnections ? "client-output-buffer-limit" : "wait");
+			   disconnections ? "client-output-buffer-limit" : "read the log");
 		world_end(&w);
 	}
 }

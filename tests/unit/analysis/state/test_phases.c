@@ -1,12 +1,14 @@
 /* Tests the phases that take minutes on a large server, and what the status line makes of them. */
 #include "tests/unit/helpers/told.h"
 
+#include "analysis/failover/successor.h"
 #include "analysis/health/suspicion.h"
 #include "analysis/maintenance/rejoin.h"
 #include "analysis/state/server_state.h"
 #include "model/maintenance/roll_goal.h"
 #include "base/text.h"
 #include "tests/unit/helpers/config_said.h"
+#include "tests/unit/helpers/plan_steps.h"
 
 #define LARGE      "used_memory:2000000000\r\n# Keyspace\r\ndb0:keys=9000000,expires=0\r\n"
 #define SHUTS_DOWN "shutdown_in_milliseconds:9000\r\n" LARGE
@@ -321,6 +323,70 @@ static void a_load_has_an_estimate_only_after_progress_was_seen(void **state)
 	}
 }
 
+static void a_resync_that_keeps_failing_leads_to_the_log(void **state)
+{
+	struct world w = resyncing_world();
+	struct successor next;
+
+	(void)state;
+	for (int served = 3; served <= 8; served++) {
+		w.now += 4000;
+		sends(&w, SENDING, served, 9000);
+		receives(&w, 1000 * served, LARGE);
+		if (served == 3)
+			assert_has(printed_plan(&w), "wait");
+	}
+	assert_has(printed_plan(&w), "read the log of 127.0.0.1:21002");
+	assert_lacks(printed_plan(&w), "wait");
+	successor_of(w.m, group_of(&w, 21001), node_at(&w, 21002), false, &next);
+	assert_string_equal(next.remedy, "");
+	world_end(&w);
+}
+
+/* The replica has lost a small snapshot, and only the master's counter tells how often at most. */
+static void late_start_waits_only_after_few_attempts(void **state)
+{
+	(void)state;
+	for (int served = 3; served <= 9; served += 6) {
+		struct world w = sentinel_world();
+
+		for (int poll = 1; poll <= 2; poll++) {
+			w.now += 1000;
+			sends(&w, SENDING, served, 9000);
+			receives(&w, 1000 * poll,
+				 "uptime_in_seconds:200\r\ntotal_net_repl_input_bytes:90000\r\n"
+				 "# Keyspace\r\n");
+		}
+		assert_has(printed_plan(&w), served == 3 ? "wait" : "read the log");
+		world_end(&w);
+	}
+}
+
+#define KEYS(count) "aof_enabled:1\r\n# Keyspace\r\ndb0:keys=" #count ",expires=0\r\n"
+
+static void a_replica_with_an_old_aof_needs_no_backup_before_its_resync(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) "sync_full:2\r\n" KEYS(2000));
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
+			INFO_LINKED KEYS(2000));
+	for (int poll = 1; poll <= 3; poll++) {
+		tick(&w, 1000);
+		info_master(&w, 21001, 5000, SENDING "sync_full:3\r\n" KEYS(2000));
+		infof(&w, id_at(&w, 21002),
+		      INFO_HEAD "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:21001\r\n"
+				"master_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n"
+				"master_replid:%040d\r\nslave_repl_offset:1\r\n" KEYS(100),
+		      "standalone", 77, 77);
+	}
+	assert_true(node_at(&w, 21002)->copy.held.is_untraced);
+	assert_has(printed_plan(&w), "to sync");
+	assert_lacks(printed_plan(&w), "back up");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -338,6 +404,9 @@ int main(void)
 	    cmocka_unit_test(older_refusal_neither_hides_nor_dates_a_crash),
 	    cmocka_unit_test(outage_is_partial_until_the_last_master_is_down),
 	    cmocka_unit_test(a_load_has_an_estimate_only_after_progress_was_seen),
+	    cmocka_unit_test(a_resync_that_keeps_failing_leads_to_the_log),
+	    cmocka_unit_test(late_start_waits_only_after_few_attempts),
+	    cmocka_unit_test(a_replica_with_an_old_aof_needs_no_backup_before_its_resync),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

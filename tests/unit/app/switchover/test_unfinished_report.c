@@ -105,12 +105,12 @@ static void self_replicating_master_is_critical(void **state)
 	replicate_from_itself(&w, 21001);
 	assert_ptr_equal(group_self_replicating_node(w.m, group_of(&w, 21001)), node_at(&w, 21001));
 	assert_critical(&w, "NO WRITES", "21001 should be master, but replicates from itself",
-			"type :repair to clean up the switchover");
+			"type :repair to make it master again");
 	/* The Sentinels mark the master as down, because it reports the replica role. */
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN);
 	assert_critical(&w, "NO WRITES", "replicates from itself",
-			"type :repair to clean up the switchover");
+			"type :repair to make it master again");
 	world_end(&w);
 }
 
@@ -122,7 +122,7 @@ static void self_replicating_replica_is_reported_as_stale(void **state)
 	replicate_from_itself(&w, 21003);
 	assert_ptr_equal(group_self_replicating_node(w.m, group_of(&w, 21001)), node_at(&w, 21003));
 	assert_warning(&w, "21003 replicates from itself, so its data is stale",
-		       "type :repair to clean up the switchover");
+		       "type :repair to reattach the replica");
 	world_end(&w);
 }
 
@@ -138,7 +138,7 @@ static void a_running_switchover_may_fence_its_master_for_a_moment(void **state)
 	tick(&w, 6000);
 	replicate_from_itself(&w, 21001);
 	assert_critical(&w, "NO WRITES", "replicates from itself",
-			"type :repair to clean up the switchover");
+			"type :repair to make it master again");
 	world_end(&w);
 }
 
