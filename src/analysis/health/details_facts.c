@@ -31,7 +31,11 @@ static void add_limit(const struct detail *d, enum server_limit limit, const cha
 {
 	char theirs[PEER_LIMIT_BYTES];
 
-	if (peer_limit_text(d->m, d->n, limit, theirs)[0])
+	if (!peer_limit_text(d->m, d->n, limit, theirs)[0])
+		return;
+	if (limit == LIMIT_MAXCLIENTS && d->n->info.maxclients <= 0)
+		ADD_FACT(d, "%s", theirs);
+	else
 		ADD_FACT(d, "%s on this server, %s", own, theirs);
 }
 

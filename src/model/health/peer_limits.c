@@ -50,6 +50,9 @@ char *peer_limit_text(const struct model *m, const struct node *n, enum server_l
 	struct peers group = {0}, masters = {0};
 
 	out[0] = '\0';
+	/* A server at maxclients refuses the connection on which redoubt would read that limit. */
+	if (own == FACT_UNKNOWN && limit == LIMIT_MAXCLIENTS && n->link.error == ERROR_MAXCLIENTS)
+		own = 0;
 	if (!g || own == FACT_UNKNOWN)
 		return out;
 	bool is_master = node_is_master_of(m, n, g);

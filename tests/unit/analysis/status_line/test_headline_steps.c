@@ -95,6 +95,18 @@ static void a_limit_below_different_ones_is_compared(void **state)
 	assert_string_equal(peer_limit_text(w.m, node_at(&w, 21002), LIMIT_MAXMEMORY, text),
 			    "no limit on some others");
 	assert_string_equal(peer_limit_text(w.m, node_at(&w, 21003), LIMIT_MAXMEMORY, text), "");
+
+	/* The master's own maxclients has not been read. */
+	struct observation o = observe(&w, ASK_LINK, id_at(&w, 21001));
+
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 10,
+			INFO_LINKED "maxclients:500\r\n");
+	o.u.link = &(struct link_facts){.state = LINK_FAILED};
+	o.error = ERROR_MAXCLIENTS;
+	o.text = "ERR max number of clients reached";
+	apply(&w, &o);
+	assert_string_equal(peer_limit_text(w.m, node_at(&w, 21001), LIMIT_MAXCLIENTS, text),
+			    "500 on the replicas");
 	world_end(&w);
 }
 
