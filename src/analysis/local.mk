@@ -115,6 +115,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/check_shard.c \
 	src/analysis/health/check_storage.c \
 	src/analysis/health/connect_advice.c src/analysis/health/connect_advice.h \
+	src/analysis/health/details_address.c \
 	src/analysis/health/details_client.c \
 	src/analysis/health/details_cluster.c \
 	src/analysis/health/details_data.c \
@@ -234,6 +235,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/reach/edges.c src/analysis/reach/edges.h \
 	src/analysis/reach/hosts.c src/analysis/reach/hosts.h \
 	src/analysis/reach/access.c src/analysis/reach/access.h \
+	src/analysis/reach/misdirected.c src/analysis/reach/misdirected.h \
 	src/analysis/reach/own_link.c src/analysis/reach/own_link.h \
 	src/analysis/reach/partial_view.c src/analysis/reach/partial_view.h
 

@@ -4,6 +4,7 @@
 
 #include "base/loopback.h"
 #include "base/mem.h"
+#include "model/announced.h"
 #include "model/store.h"
 #include "model/route.h"
 
@@ -230,7 +231,10 @@ static bool announces_other_host(const struct model *m, const struct node *n)
 
 bool address_needs_probe(const struct model *m, const struct node *n)
 {
-	return announces_other_host(m, n) ||
+	bool sets_other_port = n->config[CONFIG_CLUSTER_ANNOUNCE_PORT] > 0 &&
+			       announced_difference_of(m, n) == ANNOUNCED_OTHER_PORT;
+
+	return announces_other_host(m, n) || sets_other_port ||
 	       (address_has_moved(m, n) && endpoint_is_set(&n->member->own_addr));
 }
 
@@ -238,4 +242,44 @@ bool address_announced_is_dead(const struct model *m, const struct node *n)
 {
 	return announces_other_host(m, n) &&
 	       (n->member->own_addr_fails || own_address_is_taken(m, n));
+}
+
+/* Returns the responding cluster node that has run for the longest time; or NULL. */
+static const struct node *find_first_started(const struct model *m, uint32_t deployment_id)
+{
+	const struct node *first = NULL;
+
+	FOR_EACH_NODE(n, m, deployment_id)
+		if (has_current_line(n) && n->info.server_time_us > 0 && node_started_ms(n) != 0 &&
+		    (!first || node_started_ms(n) < node_started_ms(first)))
+			first = n;
+	return first;
+}
+
+/* A node dates every pong to its own start. */
+static bool was_heard_since_start(const struct model *m, const struct node *n)
+{
+	const struct node *observer = model_node(m, n->member->claimed_by);
+
+	if (node_answers(n))
+		return address_is_reached(n);
+	return observer && n->member->pong_ms != 0 &&
+	       n->member->pong_ms > node_started_ms(observer) + SLACK_MS;
+}
+
+const struct node *address_doubted_by(const struct model *m, const struct node *n)
+{
+	if (!n || !n->member || !node_is_unresponsive(n) || was_heard_since_start(m, n))
+		return NULL;
+	const struct node *first = find_first_started(m, n->deployment_id);
+	bool has_reached_peer = false;
+
+	if (!first || n->member->reached_ms > node_started_ms(first))
+		return NULL;
+	FOR_EACH_NODE(peer, m, n->deployment_id) {
+		if (announces_other_host(m, peer))
+			return peer;
+		has_reached_peer |= peer != first && peer->member && was_heard_since_start(m, peer);
+	}
+	return has_reached_peer ? NULL : first;
 }

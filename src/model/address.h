@@ -48,5 +48,10 @@ bool address_has_moved(const struct model *m, const struct node *n);
  */
 bool address_needs_probe(const struct model *m, const struct node *n);
 bool address_announced_is_dead(const struct model *m, const struct node *n);
+/*
+ * The absent cluster node n may run at a new address if no node has reached a peer since its start,
+ * or if one has moved and none has reached n. Returns such a running node, or NULL.
+ */
+const struct node *address_doubted_by(const struct model *m, const struct node *n);
 
 #endif

@@ -306,10 +306,14 @@ static void take_upstreams_of_members(struct model *m, struct deployment *d)
 {
 	for (size_t i = 0; i < d->member_count; i++) {
 		struct node *n = member_at(m, d, i);
-		if (n->member == NULL || n->upstream_id != 0 || n->member->master_id[0] == '\0')
+		if (n->member == NULL || n->member->master_id[0] == '\0')
 			continue;
 		const struct node *up = node_by_key(m, "cluster:", n->member->master_id);
-		n->upstream_id = up != NULL && up != n ? up->id : 0;
+		/* A replica stays in the shard of a master that announces another node's address. */
+		bool dials_announced = up != NULL && up->member != NULL && n->info.role == ROLE_REPLICA &&
+				       endpoint_equal(&up->member->own_addr, &n->info.master);
+		if (n->upstream_id == 0 || dials_announced)
+			n->upstream_id = up != NULL && up != n ? up->id : 0;
 	}
 }
 

@@ -4,6 +4,7 @@ libmodel_a_SOURCES = \
 	src/model/acl_rights.c src/model/acl_rights.h \
 	src/model/acl_users.c src/model/acl_users.h \
 	src/model/logins.c src/model/logins.h \
+	src/model/announced.c src/model/announced.h \
 	src/model/apply_link.c \
 	src/model/apply_refusals.c \
 	src/model/brief_info.c src/model/brief_info.h \

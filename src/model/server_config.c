@@ -4,6 +4,8 @@
 #include <stdlib.h>
 
 #include "model/address.h"
+#include "model/announced.h"
+#include "model/cluster/bus_reports.h"
 #include "model/clients/client_errors.h"
 #include "model/load/fsync_waits.h"
 #include "model/load/load_history.h"
@@ -194,7 +196,12 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	switch (c) {
 	case CONFIG_NODE_TIMEOUT:
 		return has_lost_its_master(n) || has_stalled_in_cluster(n) ||
-		       address_has_moved(m, n);
+		       address_has_moved(m, n) || bus_report_is_overdue(m, n);
+	case CONFIG_REPLICA_ANNOUNCE_IP:
+	case CONFIG_REPLICA_ANNOUNCE_PORT:
+	case CONFIG_CLUSTER_ANNOUNCE_IP:
+	case CONFIG_CLUSTER_ANNOUNCE_PORT:
+		return announced_setting_of(m, n) == c;
 	case CONFIG_VALIDITY_FACTOR:
 		return has_lost_its_master(n);
 	case CONFIG_SLOW_LOG_US:

@@ -49,9 +49,13 @@
 	X(CONFIG_FSYNC_ALWAYS, "appendfsync", "", 0)                  /* 1: always */              \
 	X(CONFIG_ENDPOINTS, "cluster-preferred-endpoint-type", "", 0) /* 1: host names; 7.0+ */    \
 	X(CONFIG_READ_ONLY, "replica-read-only", "", 1)                                            \
-	X(CONFIG_RESERVED, "maxclients-reserved", "", 0) /* Valkey 9.2 */                          \
-	X(CONFIG_SUBNETS, "priority-subnets", "", 0)     /* 1: any; Valkey 9.2 */                  \
-	X(CONFIG_PRIORITY, "replica-priority", "", 100)  /* a master's INFO lacks it */
+	X(CONFIG_RESERVED, "maxclients-reserved", "", 0)            /* Valkey 9.2 */               \
+	X(CONFIG_SUBNETS, "priority-subnets", "", 0)                /* 1: any; Valkey 9.2 */       \
+	X(CONFIG_PRIORITY, "replica-priority", "", 100)             /* a master's INFO lacks it */ \
+	X(CONFIG_REPLICA_ANNOUNCE_IP, "replica-announce-ip", "", 0) /* 1: is set */                \
+	X(CONFIG_REPLICA_ANNOUNCE_PORT, "replica-announce-port", "", 0)                            \
+	X(CONFIG_CLUSTER_ANNOUNCE_IP, "cluster-announce-ip", "", 0) /* 1: is set */                \
+	X(CONFIG_CLUSTER_ANNOUNCE_PORT, "cluster-announce-port", "", 0)
 
 #define X(id, name, part, standard) id,
 enum server_config { SERVER_CONFIG(X) CONFIG_COUNT };

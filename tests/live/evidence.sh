@@ -76,6 +76,11 @@ else
 	skip "this server forgets its own address at a restart"
 fi
 
+cli "$C" config set cluster-announce-ip 127.0.0.9 >/dev/null
+wait_check 40 "a master that announces a wrong address" reports "$C" announces-wrong "announces 127.0.0.9:$C"
+cli "$C" config set cluster-announce-ip 127.0.0.1 >/dev/null
+wait_check 30 "until it is corrected" lacks "$C" announces-wrong
+
 pause_node "$C"
 cli "$A" eval "for i = 1, 300 do redis.call('publish', 'news', string.rep('x', 100000)) end" 0 >/dev/null
 cli "$A" config set maxmemory-policy allkeys-lru maxmemory 10mb >/dev/null

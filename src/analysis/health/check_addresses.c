@@ -15,7 +15,9 @@
 
 #include "base/loopback.h"
 #include "analysis/health/peer_report.h"
+#include "analysis/reach/misdirected.h"
 #include "model/address.h"
+#include "model/announced.h"
 #include "model/server_kind.h"
 #include "model/route.h"
 
@@ -173,27 +175,33 @@ static void find_duplicate(const struct model *m, const struct group *g, const s
 			p->other_id = g->views[i].sentinel_id;
 }
 
-/* An address that is learned by gossip does not reach the link (clusterProcessGossipSection). */
 static bool uses_old_upstream(const struct model *m, const struct node *n,
 			      const struct node *master)
 {
-	if (!master || !node_says_master(master) || !node_says_replica(n))
-		return false;
-	if (model_deployment(m, n->deployment_id)->kind == KIND_SENTINEL)
-		return server_was_unlinked(n) && route_is_former(master, &n->info.master);
-	/* A standalone master's name has followed it. The dead link is up until repl-timeout. */
-	if (!master->member)
-		return n->upstream_id == master->id && n->lag_at_ms < node_started_ms(master) &&
-		       endpoint_is_numeric(&n->info.master) &&
-		       strcmp(master->host_addrs, master->addr.host) == 0 &&
-		       strcmp(n->info.master.host, master->addr.host) != 0;
-	if (!server_was_unlinked(n) || may_be_connecting(m, n) || !address_is_reached(master))
-		return false;
+	return replica_dials_former_address(m, n, master) &&
+	       !(master->member && may_be_connecting(m, n));
+}
 
-	const struct node *there = model_find_node(m, n->deployment_id, &n->info.master);
+static void add_wrong_announcement(const struct model *m, const struct node *n,
+				   struct problems *list)
+{
+	struct problem *p =
+	    problem_add(list, node_has_slots(n) ? PROBLEM_ANNOUNCES_WRONG : PROBLEM_HIDDEN, n, 0);
 
-	return (!there || there == master) &&
-	       strcmp(n->info.master.host, master->member->peer_addr.host) != 0;
+	/* Its replicas copy the server at that address. A promoted node would send its clients there. */
+	if (n->member && (!node_has_slots(n) || announced_address_owner(m, n)))
+		p->ready = READY_DOUBTFUL;
+}
+
+static void find_wrong_sentinels(const struct model *m, const struct group *g,
+				 struct problems *list)
+{
+	if (g != model_deployment(m, g->deployment_id)->groups[0])
+		return;
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (node_announces_wrong_address(m, model_node(m, v->sentinel_id)))
+			problem_add(list, PROBLEM_HIDDEN, model_node(m, v->sentinel_id), 0)
+			    ->group_id = 0;
 }
 
 void find_address_problems(const struct model *m, const struct group *g, struct problems *list)
@@ -203,12 +211,15 @@ void find_address_problems(const struct model *m, const struct group *g, struct 
 	find_loopback(m, g, list);
 	if (deployment_failover_owner(m, model_deployment(m, g->deployment_id)))
 		return;
-	if (node_has_slots(master))
+	find_wrong_sentinels(m, g, list);
+	if (node_has_slots(master) && !node_announces_wrong_address(m, master))
 		find_wrong_port(m, g, master, list);
 	FOR_EACH_MEMBER(n, m, g) {
 		if (g->view_count > 0)
 			find_duplicate(m, g, n, list);
-		if (address_has_moved(m, n))
+		if (node_announces_wrong_address(m, n))
+			add_wrong_announcement(m, n, list);
+		else if (address_has_moved(m, n))
 			problem_add_pair(list, PROBLEM_NODE_MOVED, n, n->member->sought_by);
 		else if (uses_old_upstream(m, n, master))
 			problem_add(list, PROBLEM_UPSTREAM_MOVED, n, 0)->other_id = master->id;

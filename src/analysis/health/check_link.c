@@ -9,6 +9,7 @@
 #include "analysis/health/prior_failover.h"
 #include "model/contact.h"
 #include "analysis/reach/cause.h"
+#include "analysis/reach/misdirected.h"
 #include "analysis/replication/obsolete.h"
 #include "analysis/state/transition.h"
 #include "model/alias.h"
@@ -67,7 +68,13 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	 * A replica behind NAT replicates normally, but is listed at an unreachable address, so no
 	 * Sentinel can promote it.
 	 */
-	if (report.state == PEER_REPORT_DOWN && report.is_replicating && node_is_out_of_reach(n))
+	bool is_heard =
+	    report.state == PEER_REPORT_DOWN &&
+	    ((report.is_replicating && node_is_out_of_reach(n)) || node_is_only_heard(m, n));
+
+	if (is_heard && node_has_slots(n))
+		problem_add(list, PROBLEM_ANNOUNCES_WRONG, n, 0);
+	else if (is_heard)
 		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
 		    (int64_t)alias_replicas_at(model_node(m, n->upstream_id), &n->addr);
 	else if (obsolete != OBSOLETE_NO)

@@ -38,5 +38,6 @@ extern const struct placeholder data_placeholders[];
 extern const struct placeholder group_placeholders[];
 extern const struct placeholder cluster_placeholders[];
 extern const struct placeholder fact_placeholders[];
+extern const struct placeholder address_placeholders[];
 
 #endif

@@ -1,6 +1,7 @@
 #include "analysis/health/liveness.h"
 
 #include "analysis/health/down_since.h"
+#include "analysis/reach/misdirected.h"
 #include "model/contact.h"
 #include "model/phase.h"
 
@@ -9,7 +10,7 @@ static enum liveness_state state_of(const struct model *m, const struct node *n,
 {
 	/* A replica behind NAT is flagged as down, but acknowledges its master's stream. */
 	if (node_replies(n) || report->state == PEER_REPORT_UP || node_loads_silently(m, n) ||
-	    (report->is_replicating && node_is_out_of_reach(n)))
+	    (report->is_replicating && node_is_out_of_reach(n)) || node_is_only_heard(m, n))
 		return LIVENESS_RUNNING;
 	if (report->state == PEER_REPORT_DOWN || node_presence(n) == PRESENCE_REFUSED)
 		return LIVENESS_DOWN;

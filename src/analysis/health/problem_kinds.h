@@ -39,6 +39,12 @@
 #define COVER_SLOTS                                                                                \
 	"give the {slot|slots} to the master that has {its|their} keys[{in full}; " UNOWNED_SLOTS  \
 	"]"
+#define ANNOUNCES_ELSEWHERE                                                                        \
+	"[answers at {real address}, but ]announces {wrong address}, [{taken}|where it is not "    \
+	"reachable]"
+#define CORRECT_ANNOUNCED                                                                          \
+	"correct {announce setting}[{in full}[ on {real address}][, or make {free address} "       \
+	"reachable]]"
 #define LIMIT_BUS "set cluster-link-sendbuf-limit"
 
 /* --- redoubt itself seems to be cut off: model/contact.h --- */
@@ -258,10 +264,11 @@ NODE_CRITICAL(
     .remedies = {REMEDY_CERTIFICATE, REMEDY_OWN_SETTINGS})
 NODE_CRITICAL(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true,
 	      .affects_clients = true,
-	      .words = "is up, but its replica does not reach it at the port that it announces, "
-		       "where clients are sent too[; {todo}]",
-	      .brief = "announces a wrong port",
-	      .todo = "make it reachable at that port[{in full} (cluster-announce-port)]")
+	      .words = "[" ANNOUNCES_ELSEWHERE
+		       "|runs, but is not reachable at the address that it announces]: "
+		       "clients are sent there[; {todo}]",
+	      .brief = "announces [{wrong address}|an unreachable address]",
+	      .todo = CORRECT_ANNOUNCED, .remedies = {REMEDY_CONFIG_FILE})
 NODE_WARNING(
     ANNOUNCES_OLD, .name = "announces-old-address", .is_logged = true, .affects_clients = true,
     .words =
@@ -593,13 +600,13 @@ NODE_WARNING(RESTARTS, .name = "restarts", .is_logged = true, .event = EVENT_RES
 	     .evidence = EVIDENCE_DATA)
 NODE_WARNING(
     HIDDEN, .name = "hidden", .is_logged = true,
-    .words = "[not reachable at this address, which {several} replicas "
-	     "announce|replicates, but is not reachable at "
-	     "this address][: {todo}]",
-    .brief = "is not reachable at its address",
-    .todo = "[give the {several} replicas their own replica-announce-ip and -port]",
-    .evidence = EVIDENCE_PEER_FLAGS, .remedies = {REMEDY_CONFIG_FILE},
-    .facts = "its master lists it, but its peers do not reach that address (replica-announce-ip)")
+    .words = "[" ANNOUNCES_ELSEWHERE "|not reachable at this address, which {several} replicas "
+	     "announce|{sign of life}, but is not reachable at this address][: {todo}]",
+    .brief = "[announces {wrong address}|is not reachable at its address]",
+    .todo =
+	"[give the {several} replicas their own replica-announce-ip and -port|" CORRECT_ANNOUNCED
+	"]",
+    .evidence = EVIDENCE_PEER_FLAGS, .remedies = {REMEDY_CONFIG_FILE})
 NODE_WARNING(STRANDED, .name = "stranded", .is_logged = true,
 	     .words = "still replicates from {other}, which is down, and no Sentinel lists it",
 	     .brief = "missed the failover", .evidence = EVIDENCE_LINK)
@@ -984,7 +991,8 @@ PROBLEM(REPLICAS_LOCKED, .name = "replicas-locked", .ready = READY_NO,
 PROBLEM(REPLICA_UNLISTED, .name = "replica-unlisted", .ready = READY_NO,
 	.words = "the Sentinels do not list the replica {node}")
 PROBLEM(LISTS_EMPTY, .name = "lists-empty", .ready = READY_NO,
-	.words = "the Sentinels know no replica and no peer, as after SENTINEL RESET",
+	.words = "[the Sentinels monitor {unreached master}, and have found no replica through "
+		 "it|the Sentinels know no replica and no peer, as after SENTINEL RESET]",
 	.todo = "find the replicas[{in full}: name them and all Sentinels as targets before you "
 		"start {master}]",
 	.remedies = {REMEDY_OWN_SETTINGS})
@@ -1045,4 +1053,6 @@ PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
 #undef MORE_MEMORY
 #undef MEMORY_CAUSES
 #undef COVER_SLOTS
+#undef ANNOUNCES_ELSEWHERE
+#undef CORRECT_ANNOUNCED
 #undef LIMIT_BUS

@@ -20,6 +20,7 @@
 #include "analysis/reach/cause.h"
 #include "model/change.h"
 #include "model/address.h"
+#include "model/announced.h"
 #include "model/phase.h"
 
 #define RATE_MS        800  /* two polls */
@@ -341,6 +342,15 @@ static enum health health_of(const struct model *m, const struct deployment *d, 
 	return v.health;
 }
 
+/* Only the setting tells a wrong announcement from NAT, or from a fault of the network. */
+static bool awaits_announce_setting(const struct model *m, const struct node *n)
+{
+	enum server_config setting = announced_setting_of(m, n);
+
+	return setting != CONFIG_COUNT && n->config[setting] == FACT_UNKNOWN &&
+	       n->config_refused == ERROR_NONE && n->info_at_ms - n->joined_ms < SUSPICION_MAX_MS;
+}
+
 bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
 	if (root_causes_of(m, d)->is_pending || deployment_is_settling(d, now_ms) ||
@@ -348,7 +358,8 @@ bool suspicion_remains(const struct model *m, const struct deployment *d, int64_
 	    may_have_forgotten_member(m, d, now_ms))
 		return true;
 	FOR_EACH_NODE(n, m, d->id)
-		if (awaits_load_progress(n, now_ms) || manager_is_undecided(m, n))
+		if (awaits_load_progress(n, now_ms) || manager_is_undecided(m, n) ||
+		    awaits_announce_setting(m, n))
 			return true;
 	if (has_suspect(m, d, now_ms))
 		return health_of(m, d, now_ms) != HEALTH_CRITICAL;

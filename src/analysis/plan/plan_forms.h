@@ -118,11 +118,16 @@ FORM(STEP_START_MASTER, PLAN_START, WHEN_DOWN, .text = "start {said}",
      .reason = SEE_LOG "No other server has more data than {it has|they have} on disk",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_CONFIRM, PLAN_RECONNECT, WHEN_SILENT,
-     .text = "check from an application's host whether {said} still {works|work}",
-     .brief = "check whether {said} {is|are} off",
+     .text = "[check whether the {address|addresses} of {said} {has|have} {changed}; if so, name "
+	     "the new {one|ones} as targets|check from an application's host whether {said} still "
+	     "{works|work}]",
+     .brief = "[{has|have} the {address|addresses} of {said} {changed}?|check whether {said} "
+	      "{is|are} off]",
      .reason =
-	 "if {it still runs|they still run}, repair the network for all at once: a promotion here "
-	 "would create a second master",
+	 "[{doubter} has not reached {it|them} since its start, and has the addresses from its "
+	 "nodes.conf. If they have changed, run redoubt HOST:PORT HOST:PORT with the new address "
+	 "of every node; it then joins them. If not, answer off|if {it still runs|they still run}, "
+	 "repair the network for all at once: a promotion here would create a second master]",
      .question = REALLY_OFF, .answers = {ANSWER_OFF, ANSWER_GONE})
 FORM(STEP_RESUME_MASTER, PLAN_RECONNECT, WHEN_SILENT,
      .text = "unblock {said}, or stop it before you promote",
@@ -180,7 +185,7 @@ FORM(STEP_STOP_SECOND, PLAN_STOP, WHEN_NOT_STOPPED, .text = "stop the old {maste
      .reason = "it was replaced[ by {other}], cannot be demoted, and may still accept writes")
 FORM(STEP_MEET, PLAN_MEET, WHEN_NOT_STOPPED, .action = "meet", .provides = GATE_JOINED,
      .text = "rejoin {said} with CLUSTER MEET",
-     .reason = "the other nodes do not know {its|their} address or id")
+     .reason = "[{outdated entry}|the other nodes do not know {its|their} address or id]")
 FORM(STEP_JOIN, PLAN_MEET, WHEN_NOT_STOPPED, .action = "meet",
      .text = "join {said} to the cluster[ of {other}]",
      .reason = "it is empty, and a master there has lost its replica")

@@ -460,6 +460,7 @@ static void plan_outage(struct chain *c, const struct node *master)
 	}
 	if ((master->is_hidden || c->future->is_hidden) && plan_hidden(c, master))
 		return;
+	plan_address_check(c);
 	fetch_replicas(c);
 	/* Until all copies are known, it is unknown which ones need a backup. */
 	if (!c->waits || c->future == master)
@@ -696,6 +697,7 @@ void plan_recovery(struct planner *p, const struct group *g)
 	FOR_EACH_MEMBER(n, p->m, g)
 		if ((c.future || !has_data) && n != c.future)
 			plan_rejoin(c, n);
-	if (c.future)
+	/* Any replica would dial the wrong address. */
+	if (c.future && !chain_problem(&c, PROBLEM_ANNOUNCES_WRONG, NULL))
 		plan_replica_count(c);
 }

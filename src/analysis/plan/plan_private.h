@@ -246,6 +246,8 @@ void plan_promotion(struct chain *c);
 void plan_blocked_master(struct chain *c);
 /* Asks about the silent servers if they may still serve clients. */
 void plan_partial_view(struct chain *c, const struct node *candidate);
+/* Asks first about a cluster master that may run at a new address. */
+void plan_address_check(struct chain *c);
 /* True if SENTINEL FAILOVER would promote a server that has all the data of the future master. */
 bool sentinels_would_keep(const struct chain *c);
 /* True if waiting could let the servers promote a replica that lacks writes of the future master. */

@@ -13,6 +13,7 @@
 #include "analysis/sentinel/tilt.h"
 #include "analysis/state/transition.h"
 #include "model/replication/second_master.h"
+#include "model/address.h"
 #include "model/majority.h"
 #include "model/failover/group_failover.h"
 #include "model/server_timing.h"
@@ -79,6 +80,18 @@ void plan_partial_view(struct chain *c, const struct node *candidate)
 		if ((n->is_sentinel || n->group_id == c->g->id) && node_may_be_apart(p->m, n) &&
 		    planner_claim(p, n))
 			confirm(now, n, candidate);
+}
+
+static bool master_may_have_moved(const struct chain *c)
+{
+	return answer_of(chain_master(c)) == ANSWER_NONE &&
+	       address_doubted_by(c->p->m, chain_master(c));
+}
+
+void plan_address_check(struct chain *c)
+{
+	if (master_may_have_moved(c))
+		chain_then(c, STEP_CONFIRM, chain_master(c), NULL);
 }
 
 static bool may_choose_worse(const struct chain *c, const struct forecast *f)
@@ -383,6 +396,10 @@ void plan_promotion(struct chain *c)
 							       : STEP_AWAIT_FAILOVER;
 	else
 		form = manual_form(c, n, &s);
+	if (form == STEP_TAKEOVER && master_may_have_moved(c)) {
+		c->future = NULL;
+		return;
+	}
 
 	if (form_row(form)->kind == PLAN_PROMOTE && may_recover_first(c, &s) &&
 	    planner_claim(c->p, chain_master(c)))

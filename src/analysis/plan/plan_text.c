@@ -11,6 +11,7 @@
 #include "analysis/maintenance/host.h"
 #include "analysis/membership/relatives.h"
 #include "analysis/reach/cause_text.h"
+#include "analysis/reach/misdirected.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/state/group_state.h"
 #include "model/inventory/node_labels.h"
@@ -618,9 +619,36 @@ static void mention_relative(const struct format_ctx *s, const struct plan_step 
 	    relative_belongs_to(s->m, g, target))
 		return;
 	PUT(out->reason,
-	    "%s is a master with all of this data, so it was promoted. If it serves other "
-	    "applications, type :answer separate",
+	    "%s is a master with all of this data, so it was promoted or has moved. If it serves "
+	    "other applications, type :answer separate",
 	    NAME(s, target->id));
+}
+
+/* Names the address that a replica dials in vain, unless a member has answered there. */
+static void mention_upstream(const struct format_ctx *s, const struct plan_step *step,
+			     struct plan_text *out)
+{
+	const struct node *n = model_node(s->m, step->about.node_id);
+	char text[SENTENCE_BYTES];
+
+	if ((step->form != STEP_REPLICATE && step->form != STEP_MOVE_REPLICA) || !n)
+		return;
+	const struct node *master = plan_target(s->m, step);
+	const struct node *dialled = model_find_node(s->m, n->deployment_id, &n->info.master);
+	bool has_moved = replica_dials_former_address(s->m, n, master);
+	bool is_unknown = !dialled || (dialled->info_at_ms == 0 && node_is_unresponsive(dialled));
+
+	if (!has_moved && (n->member || !server_is_unlinked(n) || !is_unknown))
+		return;
+	if (!problem_expand_template(
+		s, &step->about,
+		has_moved ? "{node} dials its master's former address, {dialled master}"
+			  : "the replicaof of {node} names {dialled master}, which does not answer",
+		text, sizeof(text)))
+		return;
+	if (master && master == group_relative(s->m, model_group(s->m, step->about.group_id), NULL))
+		ADD(text, ". %s", out->reason);
+	PUT(out->reason, "%s", text);
 }
 
 /* No server shows whether a standalone master is dead or restarts. The operator may know. */
@@ -635,6 +663,27 @@ static void mention_restart(const struct format_ctx *s, const struct plan_step *
 	group_failover_outlook(s->m, g, s->now_ms, &failover);
 	if (failover.awaits_restart)
 		ADD(out->text, ", unless %s is restarting", NAME(s, g->master_id));
+}
+
+/* Names a Sentinel that monitors a replica, while others have the right master. */
+static void mention_monitored_replica(const struct format_ctx *s, const struct plan_step *step,
+				      struct plan_text *out)
+{
+	const struct group *g = model_group(s->m, step->about.group_id);
+
+	if (step->form != STEP_REPOINT || !g || g->master_id != step->about.node_id)
+		return;
+	FOR_EACH_ANSWERING_VIEW(v, s->m, g) {
+		const struct node *n = group_named(s->m, g, v);
+
+		if (n && n->id != g->master_id && server_is_replica(n) &&
+		    v->facts.config_epoch == 0) {
+			PUT(out->reason,
+			    "Sentinel %s monitors the replica %s, and sends clients there",
+			    NAME(s, v->sentinel_id), NAME(s, n->id));
+			return;
+		}
+	}
 }
 
 bool plan_attaches_stale_replica(const struct model *m, const struct plan_step *step)
@@ -690,6 +739,8 @@ void plan_outline(const struct format_ctx *s, const struct plan_step *step, stru
 	mention_preload(s, step, out);
 	mention_service(s, step, out);
 	mention_relative(s, step, out);
+	mention_upstream(s, step, out);
+	mention_monitored_replica(s, step, out);
 	mention_restart(s, step, out);
 	name_command(s, step, out);
 }

@@ -14,6 +14,7 @@
 #include "model/change.h"
 #include "model/phase.h"
 #include "model/replication/full_resync.h"
+#include "analysis/reach/misdirected.h"
 #include "model/known_server.h"
 
 /* A fault shows at all its servers within this time. */
@@ -147,7 +148,8 @@ static enum root_kind classify(const struct silence *w, size_t i)
 	/* A flush, a last save or a failing resync explains its silence. */
 	if (node_is_busy(w->s->m, n) || full_resync_retries_silently(w->s->m, n))
 		return ROOT_NONE;
-	if (may_be_wrong_address(w->s->m, n))
+	if (may_be_wrong_address(w->s->m, n) ||
+	    (!w->s->is_running[i] && node_is_only_heard(w->s->m, n)))
 		return ROOT_NONE;
 	if (n->is_hidden && (n->hidden_lost_ms == 0 || w->s->is_running[i]))
 		return ROOT_NONE;

@@ -1,6 +1,7 @@
 #include "analysis/reach/edges.h"
 
 #include "analysis/cluster/node_listing.h"
+#include "analysis/reach/misdirected.h"
 #include "base/number.h"
 #include "model/cluster/bus_reports.h"
 #include "model/server_config.h"
@@ -28,20 +29,30 @@ struct visitor {
 	reach_visit *visit;
 	void *owner;
 	bool finds_excuses;
+	bool announces_wrong; /* of `to` */
 };
+
+static bool is_misdirected(const struct visitor *v, const struct node *from,
+			   enum reach_source source)
+{
+	if (address_has_moved(v->m, v->to) || address_has_moved(v->m, from))
+		return true;
+	if (source == REACH_UPSTREAM && replica_dials_former_address(v->m, from, v->to))
+		return true;
+	return (v->announces_wrong && source != REACH_ACK) ||
+	       (from && route_is_former(v->to, &from->info.master));
+}
 
 static struct reach_edge edge_from(const struct visitor *v, const struct node *from,
 				   enum reach_source source, int64_t at_ms)
 {
-	return (struct reach_edge){
-	    .from = from,
-	    .to = v->to,
-	    .source = source,
-	    .port = v->to->addr.port,
-	    .at_ms = at_ms,
-	    .is_misdirected = v->finds_excuses &&
-			      (address_has_moved(v->m, v->to) || address_has_moved(v->m, from) ||
-			       (from && route_is_former(v->to, &from->info.master)))};
+	return (struct reach_edge){.from = from,
+				   .to = v->to,
+				   .source = source,
+				   .port = v->to->addr.port,
+				   .at_ms = at_ms,
+				   .is_misdirected =
+				       v->finds_excuses && is_misdirected(v, from, source)};
 }
 
 /* --- Sentinels -------------------------------------------------------------------------------- */
@@ -86,7 +97,8 @@ static void visit_entry(const struct visitor *v, const struct sentinel_view *vie
 	int64_t silent_ms = max_i64(
 	    f->last_ping_reply_ms >= 0 ? f->last_ping_reply_ms : f->last_ok_ping_reply_ms, 0);
 
-	e.is_misdirected = v->finds_excuses && entry_is_misdirected(v, view, f);
+	e.is_misdirected =
+	    v->announces_wrong || (v->finds_excuses && entry_is_misdirected(v, view, f));
 	e.entry = f;
 	e.state = state_of_entry(f, silent_ms);
 	e.since_ms = at_ms - silent_ms + (e.state == REACH_LOST ? PERIOD_MS : 0);
@@ -268,7 +280,8 @@ static void visit_all_but_bus(const struct visitor *v, const struct deployment *
 void reach_edges_to(const struct model *m, const struct node *n, reach_visit *visit, void *owner)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	const struct visitor v = {m, n, visit, owner, true};
+	const struct visitor v = {m,     n,    visit,
+				  owner, true, d && node_announces_wrong_address(m, n)};
 
 	if (!d)
 		return;
@@ -281,7 +294,7 @@ void reach_newest_edges_to(const struct model *m, const struct node *n, reach_vi
 			   void *owner)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	const struct visitor v = {m, n, visit, owner, false};
+	const struct visitor v = {m, n, visit, owner, false, false};
 
 	if (!d)
 		return;
@@ -356,7 +369,8 @@ bool reach_bus_is_lost(const struct model *m, const struct node *from, const str
 {
 	const struct cluster *c = model_deployment(m, to->deployment_id)->cluster;
 	bool is_lost = false;
-	const struct visitor v = {m, to, note_unexcused_loss, &is_lost, true};
+	const struct visitor v = {m,        to,   note_unexcused_loss,
+				  &is_lost, true, node_announces_wrong_address(m, to)};
 
 	for (size_t i = 0; c && to->member && i < c->report_count; i++)
 		if (c->reports[i].by == from->id && bus_report_ping(&c->reports[i], to->id))

@@ -83,6 +83,8 @@ static int64_t read_value(enum server_config c, struct span value)
 		       (memchr(value.at, 'K', value.len) || memchr(value.at, 'E', value.len));
 	case CONFIG_SAVES:
 	case CONFIG_SUBNETS:
+	case CONFIG_REPLICA_ANNOUNCE_IP:
+	case CONFIG_CLUSTER_ANNOUNCE_IP:
 		return value.len > 0;
 	case CONFIG_LOOPBACK:
 		return classify_bind(value);

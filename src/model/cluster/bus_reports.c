@@ -7,6 +7,7 @@
 
 #define IN_FLIGHT_MS 1500 /* a younger ping is not stored */
 #define WANTED_MS    3000
+#define OVERDUE_MS   5000
 #define AGE_MAX_MS   (INT64_C(1) << 40)
 
 static int by_node(const void *a, const void *b)
@@ -21,6 +22,17 @@ const struct bus_ping *bus_report_ping(const struct bus_report *r, uint32_t node
 	const struct bus_ping key = {.node_id = node_id};
 
 	return r->ping_count ? bsearch(&key, r->pings, r->ping_count, sizeof(key), by_node) : NULL;
+}
+
+const struct bus_report *bus_report_of(const struct model *m, const struct node *by)
+{
+	const struct deployment *d = model_deployment(m, by->deployment_id);
+	const struct cluster *c = d ? d->cluster : NULL;
+
+	for (size_t i = 0; c && i < c->report_count; i++)
+		if (c->reports[i].by == by->id)
+			return &c->reports[i];
+	return NULL;
 }
 
 static struct bus_report *obtain_report(struct deployment *d, uint32_t by)
@@ -112,6 +124,16 @@ void bus_reports_record(const struct model *m, struct deployment *d, const struc
 		return;
 	read_lines(m, d->cluster, r, f, server_now_ms(m, by, f));
 	mem_sort(r->pings, r->ping_count, sizeof(*r->pings), by_node);
+}
+
+bool bus_report_is_overdue(const struct model *m, const struct node *n)
+{
+	const struct bus_report *r = bus_report_of(m, n);
+
+	for (size_t i = 0; r && i < r->ping_count; i++)
+		if (!r->pings[i].is_flagged && r->at_ms - r->pings[i].sent_ms > OVERDUE_MS)
+			return true;
+	return false;
 }
 
 bool bus_reports_are_wanted(const struct model *m, const struct deployment *d)

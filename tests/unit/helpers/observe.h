@@ -251,6 +251,7 @@ static inline struct sentinel_instance instance(const char *name, int port, uint
 				       .num_other_sentinels = 2,
 				       .down_after_ms = 5000,
 				       .info_refresh_ms = 500,
+				       .last_hello_message_ms = FACT_UNKNOWN,
 				       .failover_timeout_ms = 10000,
 				       .parallel_syncs = 1,
 				       .priority = 100,

@@ -237,6 +237,7 @@ struct sentinel_instance outage_listing(const struct outage *o, const struct out
 	snprintf(item.run_id, ID_BYTES, "%040d",
 		 index < OUTAGE_MEMBERS ? s->run : OUTAGE_PORT + index);
 	item.last_ping_sent_ms = item.last_ok_ping_reply_ms = item.last_ping_reply_ms = silent_ms;
+	item.last_hello_message_ms = silent_ms;
 	item.info_refresh_ms += silent_ms;
 	item.role_reported = s->upstream == AS_MASTER ? ROLE_MASTER : ROLE_REPLICA;
 	item.addr = at_host(s->setup.ip, OUTAGE_PORT + index);
