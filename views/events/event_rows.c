@@ -80,7 +80,7 @@ void event_seen_by(const struct event *e, const struct view_context *c, bool bri
 	if (kind->origin == ORIGIN_OWN)
 		brief = true;
 	if (!brief && e->source_total > 1 && spread > 0 && spread < 1000)
-		snprintf(over, sizeof(over), " over %lld ms", (long long)spread);
+		snprintf(over, sizeof(over), " in %lld ms", (long long)spread);
 	else if (!brief && e->source_total > 1 && spread >= 1000)
 		snprintf(over, sizeof(over), " in %s", units_duration(spread, took));
 	seen_by_several(e, c, over, out, size);
