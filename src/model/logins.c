@@ -158,7 +158,7 @@ const char *logins_refusal_text(const struct node *n, enum replica_login login,
 	return out;
 }
 
-/* --- what was not compared -------------------------------------------------------------------- */
+/* --- what was not checked -------------------------------------------------------------------- */
 
 static unsigned uncompared_for_clients(const struct node *master, const struct node *replica)
 {

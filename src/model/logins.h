@@ -34,7 +34,7 @@ enum replica_login logins_of_replica(const struct node *n, const struct node *su
 const char *logins_refusal_text(const struct node *n, enum replica_login login,
 				char out[static SENTENCE_BYTES]);
 
-/* --- what was not compared --- */
+/* --- what was not checked --- */
 
 enum uncompared {
 	UNCOMPARED_PASSWORDS = 1, /* those of the clients */

@@ -183,7 +183,7 @@ wait_screen "$CAN_FAIL_OVER" 60
 check "and has no warning" screen_lacks '[◐✖]'
 screen_keys K
 check "afterwards it has the outage and the loss" \
-	wait_screen 'writes failed for [0-9.]+ s; no data is known to be lost|(data|writes) lost' 90
+	wait_screen 'writes failed for [0-9.]+ s; no data loss was found|(data|writes) lost' 90
 screen_keys q
 expect_gone "key q"
 

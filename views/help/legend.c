@@ -18,7 +18,7 @@ const struct legend_entry legend_entries[] = {
     {NULL, "≠", "!", STYLE_WARNING, "the value differs from the majority"},
     {NULL, "→", ">", STYLE_TEXT, "failover candidate; current step or row"},
     {NULL, "•", "o", STYLE_TEXT, "a hint; less severe than a warning"},
-    {NULL, "ok*", NULL, STYLE_OK, "failover: ACLs or masterauth were not compared"},
+    {NULL, "ok*", NULL, STYLE_OK, "failover: ACLs or masterauth were not checked"},
     {NULL, "5/6", NULL, STYLE_TEXT, "5 of 6 are up, or reported this event"},
     {NULL, "■■■·····", "###.....", STYLE_BAR, "lag; the thirds end at 1 s, 10 s and 1 min"},
     {NULL, "■■■····!", "###....!", STYLE_WARNING, "the lag is about to exceed the backlog"},

@@ -192,7 +192,7 @@ static void add_ready(struct node_facts *f, const struct view_context *c, const 
 	bool is_plain = c->dashboard && !c->zoomed && failover.outlook == FAILOVER_READY && r->verdict == READY_YES;
 
 	if (is_plain && r->uncompared != 0)
-		facts_add(f, "ready", STYLE_TEXT, "%s; %s not compared", ready_words(r), readiness_uncompared(r));
+		facts_add(f, "ready", STYLE_TEXT, "%s; %s not checked", ready_words(r), readiness_uncompared(r));
 	else
 		facts_add(f, "ready", failover.outlook == FAILOVER_READY ? STYLE_TEXT : STYLE_WARNING, "%s",
 			  is_plain ? ready_words(r) : r->text);

@@ -48,7 +48,7 @@ static const char *explain_no_failover(const struct failover_state *failover)
 	case PROBLEM_NEXT_LOADS:
 	case PROBLEM_DISK_BARS:
 	case PROBLEM_REPLICAS_LATE:
-		return "no failover: replica unfit";
+		return "no failover: no usable replica";
 	default:
 		return NULL;
 	}
@@ -57,10 +57,10 @@ static const char *explain_no_failover(const struct failover_state *failover)
 static const char *loss_words(const struct failover_record *f)
 {
 	if (f->verdict == VERDICT_LOST)
-		return "accepted ones were lost";
+		return "acknowledged writes were lost";
 	if (f->verdict == VERDICT_NO_LOSS || failover_lost_bytes(f) != FACT_UNKNOWN)
-		return "no data is known to be lost";
-	return "accepted ones may be lost";
+		return "no data loss was found";
+	return "acknowledged writes may be lost";
 }
 
 /* Says how long writes failed in a crash, and what is known to be lost unless another mark does. */

@@ -165,14 +165,14 @@ static int ready_forms(const struct model *m, const struct topo_row *row, char f
 
 #define CAVEAT_BYTES 48
 
-/* Writes " (ACLs not compared)". The brief form leaves out masterauth beside the ACLs. */
+/* Writes " (ACLs not checked)". The brief form leaves out masterauth beside the ACLs. */
 static int caveat_text(const struct topo_chance *c, bool is_brief, char out[static CAVEAT_BYTES])
 {
 	unsigned set = is_brief && (c->uncompared & UNCOMPARED_ACLS) ? UNCOMPARED_ACLS : c->uncompared;
 
 	out[0] = '\0';
 	if (set != 0 && !c->tells_next)
-		text_format(out, CAVEAT_BYTES, " (%s not compared)", logins_uncompared_text(set));
+		text_format(out, CAVEAT_BYTES, " (%s not checked)", logins_uncompared_text(set));
 	return text_width(out);
 }
 

@@ -195,7 +195,7 @@ static void add_other_masters(struct sheet *s, const struct model *m, const stru
 		sheet_line_add(s, ready == others ? HEALTH_OK : HEALTH_WARNING, "",
 			       "Other masters: %zu of %zu can fail over%s%s%s.", ready, others,
 			       uncompared ? "; " : "", logins_uncompared_text(uncompared),
-			       uncompared ? " not compared" : "");
+			       uncompared ? " not checked" : "");
 }
 
 /* g may be NULL. */

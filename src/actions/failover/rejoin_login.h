@@ -9,7 +9,7 @@
 void rejoin_login_warn(struct sheet *s, const struct model *m, const struct group *g,
 		       const struct node *successor);
 
-/* Names what redoubt has not compared, if anything: a set of enum uncompared (model/logins.h). */
+/* Names what redoubt has not checked, if anything: a set of enum uncompared (model/logins.h). */
 void rejoin_login_caveat(struct sheet *s, unsigned uncompared);
 
 #endif

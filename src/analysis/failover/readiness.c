@@ -289,7 +289,7 @@ static void sum_up(const struct readiness_ctx *w)
 	else
 		ADD(r, "%zu replica%s to choose from", w->f.eligible, w->f.eligible == 1 ? "" : "s");
 	if (readiness_uncompared(r)[0] != '\0')
-		ADD(r, "; %s not compared", readiness_uncompared(r));
+		ADD(r, "; %s not checked", readiness_uncompared(r));
 }
 
 /* Leaves the large arrays alone: clearing them would cost more than judging a healthy group. */

@@ -122,7 +122,7 @@ static const char *uncompared_logins(const struct readiness_ctx *w, const struct
 	if (uncompared == 0)
 		return "";
 	w->r->uncompared |= uncompared;
-	text_format(out, UNCOMPARED_BYTES, "; %s not compared", logins_uncompared_text(uncompared));
+	text_format(out, UNCOMPARED_BYTES, "; %s not checked", logins_uncompared_text(uncompared));
 	return out;
 }
 

@@ -132,10 +132,11 @@ static void report_evictions(const struct info_facts *f, int64_t used, struct su
 	if (only_volatile && gone > f->volatile_keys)
 		report(out, SUCCESSOR_WORSE, "raise its maxmemory first",
 		       "would evict all %s keys that expire, and refuse every write: its "
-		       "maxmemory is %s, the data %s",
+		       "maxmemory is %s, but the data takes %s",
 		       units_count(f->volatile_keys, all), limit, data);
 	else if (report(out, SUCCESSOR_WORSE, "raise its maxmemory first",
-			"would evict %s, some %s of %s keys: its maxmemory is %s, the data %s",
+			"would evict %s, some %s of %s keys: its maxmemory is %s, but the data "
+			"takes %s",
 			units_bytes(excess, bytes), units_count(gone, some), units_count(keys, all),
 			limit, data))
 		out->harm = "lose keys";
@@ -214,7 +215,7 @@ static void check_memory(const struct model *m, const struct group *g, const str
 		}
 		return;
 	}
-	text_format(why, sizeof(why), "its maxmemory is %s (%s%s), the data %s",
+	text_format(why, sizeof(why), "its maxmemory is %s (%s%s), but the data takes %s",
 		    units_bytes(f->maxmemory_bytes, limit), f->maxmemory_policy,
 		    strcmp(f->maxmemory_policy, "noeviction") == 0 ? "" : ", no key expires",
 		    units_bytes(used, data));

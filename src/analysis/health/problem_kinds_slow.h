@@ -35,7 +35,7 @@
 
 SLOW(COMMAND, "command", "{command}" BY " takes {count} % of its time",
      "{command}" BY " blocks {node} {count} % of the time",
-     "{command}[ by {name}] blocks {node}[ up to {wait}]",
+     "{command}[ from {name}] blocks {node}[ up to {wait}]",
      STOP_THEM "[{in full}; make it use {instead}]", .load = LOAD_SURVIVES_FAILOVER,
      .cause = "{command}" BY,
      .detail = "{command}" BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]",
@@ -140,7 +140,7 @@ SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late aga
 	    .words = "stalled{for}, likely " suspect "[; {todo}]",                                 \
 	    .line = "{node} stalled{for}, likely " suspect, .cause = (suspect), __VA_ARGS__)
 
-STILL(AGAIN, "again", "{command}[ by {name}]",
+STILL(AGAIN, "again", "{command}[ from {name}]",
       .remedies = {REMEDY_APPLICATION, REMEDY_DISCONNECT, REMEDY_SLOWLOG})
 STILL(SCRIPT, "script", "a script",
       .todo = "stop its script once it answers BUSY[{in full}, by default after 5 s]",

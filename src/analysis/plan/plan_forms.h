@@ -284,7 +284,8 @@ FORM(STEP_COPY_FILES, PLAN_BACKUP, WHEN_MEMBER, .text = "back up the data files 
      .reason = "a resync erases any writes that [{other}|the master] lacks",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP, WHEN_MEMBER,
-     .text = "if {said} can be recovered, back {it|them} up before {it reconnects|they reconnect}",
+     .text = "back up {said} before {it reconnects|they reconnect}, unless {it is|they are} gone "
+	     "for good",
      .brief = "back up {said}, if {it|they} can return",
      .reason = "it may have writes that [{other}|the master] lacks. Block its network, start it if "
 	       "needed, and copy its data",

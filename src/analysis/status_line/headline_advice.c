@@ -72,7 +72,7 @@ static void set_step(const struct format_ctx *s, const struct recovery_plan *pla
 	plan_outline(s, step, &text);
 	PUT(h->todo, "%s", s->names && text.line[0] ? text.line : text.text);
 	h->keeps_files = plan_step_keeps_files(step);
-	PUT(h->todo_brief, "%s%s", text.brief, h->keeps_files ? "; keep files first" : "");
+	PUT(h->todo_brief, "%s%s", text.brief, h->keeps_files ? "; back up files first" : "");
 	h->waits = plan_step_waits(s->m, step);
 	h->promotes = step->kind == PLAN_PROMOTE;
 	h->names_dead = step->kind == PLAN_START ||
@@ -236,6 +236,6 @@ size_t headline_todo_forms(const struct headline *h, const char *key_name,
 	if (key_name && h->key != HEADLINE_NO_KEY)
 		text_format(out[count++], HEADLINE_TODO_BYTES, "press %s", key_name);
 	else if (h->keeps_files) /* a cut would leave the start without its condition */
-		text_format(out[count++], HEADLINE_TODO_BYTES, "keep files, then start (press !)");
+		text_format(out[count++], HEADLINE_TODO_BYTES, "back up, then start (press !)");
 	return count;
 }

@@ -48,7 +48,7 @@ static const char *sentence_for(const struct headline_ctx *t, const struct probl
 	    [PROBLEM_BEHIND] = "is {bytes} behind",
 	    [PROBLEM_PAUSE_BEGINS] = "is {refusal}",
 	    [PROBLEM_ENTRY_REPLACED] =
-		"is a stale entry[{in full}, as a new server has joined since]",
+		"is a stale entry[{in full}, because a new server has replaced it]",
 	};
 	const struct node *n = model_node(t->m, p->node_id);
 

@@ -113,7 +113,7 @@ static void compare_masters(const struct comparison *c)
 			is_listed |= has_master(json_array_get(c->groups, i), n);
 		expect(c, is_listed, "the status line's master is the JSON's");
 	}
-	if (says(c, "TWO MASTERS") || says(c, "second master") || says(c, "is the real one"))
+	if (says(c, "TWO MASTERS") || says(c, "second master") || says(c, "is the current one"))
 		expect(c, any_group(c, has_second_master), "the JSON has the second master");
 	if (any_group(c, has_second_master))
 		expect(c, c->line.health != HEALTH_OK, "a second master is not OK");

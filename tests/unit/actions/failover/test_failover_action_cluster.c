@@ -18,7 +18,7 @@ static void cluster_verified(void **state)
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER");
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:7004");
 	assert_has(a->sheet.target, "127.0.0.1:7004  (replica)");
-	assert_true(has_line(a, "promoted", "gets 5461 slots"));
+	assert_true(has_line(a, "promoted", "(with 5461 slots)"));
 	assert_true(has_line(a, "cluster", "majority 2"));
 	assert_true(action_recheck(a, w.m, w.now));
 	action_sent(a, w.now);
@@ -205,7 +205,7 @@ static void cluster_forced(void **state)
 	assert_false(failover_select_mode(a, w.m, 1, w.now));
 	assert_false(action_confirmed(a, "127.0.0.1:7004"));
 	assert_true(action_confirmed(a, "FORCE 127.0.0.1:7004"));
-	assert_true(has_line(a, "FORCE", "what it has not replicated is lost"));
+	assert_true(has_line(a, "FORCE", "unreplicated writes are lost"));
 	/* the master is back: FORCE is what was read, it stays, and no other one is marked as chosen */
 	cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922")
 					LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460"));

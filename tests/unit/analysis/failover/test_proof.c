@@ -68,7 +68,7 @@ static void all_conditions_are_met(void **state)
 	assert_int_equal(look(&w, 21001).verdict, READY_YES);
 	assert_condition(&w, 21001, CONDITION_VOTERS, READY_YES,
 			 "3 of 3 Sentinels reach each other");
-	assert_condition(&w, 21001, CONDITION_CANDIDATE, READY_YES, "21002 is known and reached");
+	assert_condition(&w, 21001, CONDITION_CANDIDATE, READY_YES, "knows and reaches 21002");
 	assert_condition(&w, 21001, CONDITION_DATA, READY_YES, "21002 is in sync");
 	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "allow writes");
 	world_end(&w);
@@ -81,12 +81,12 @@ static void logins_that_were_not_read_are_named(void **state)
 	(void)state;
 	apply_acl_list(&w, 21002, "user default on nopass ~* +@all");
 	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES,
-			 "allow writes; ACLs and masterauth not compared");
-	assert_has(look(&w, 21001).text, "; ACLs and masterauth not compared");
+			 "allow writes; ACLs and masterauth not checked");
+	assert_has(look(&w, 21001).text, "; ACLs and masterauth not checked");
 	apply_acl_list(&w, 21001, "user default on nopass ~* +@all");
 	apply_acl_list(&w, 21003, "user default on nopass ~* +@all");
 	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES,
-			 "allow writes; masterauth not compared");
+			 "allow writes; masterauth not checked");
 	assert_int_equal(look(&w, 21001).uncompared, UNCOMPARED_MASTERAUTH);
 	apply_replication_login(&w, 21001, "", "");
 	apply_replication_login(&w, 21003, "", "");
@@ -105,7 +105,7 @@ static void no_acl_is_assumed_before_redis_6(void **state)
 	      "master_port:21001\r\n" INFO_LINKED "slave_repl_offset:5000\r\n",
 	      21002);
 	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES,
-			 "allow writes; passwords not compared");
+			 "allow writes; passwords not checked");
 	assert_null(strstr(look(&w, 21001).conditions[CONDITION_WRITES].evidence, "ACL"));
 	world_end(&w);
 }
@@ -201,7 +201,8 @@ static void a_password_rotation_does_not_rule_out_a_failover(void **state)
 		reject_login(&w, port);
 		for (int master = 7001; master <= 7003; master++) {
 			assert_condition(&w, master, CONDITION_VOTERS, READY_YES, "2 of 2 other");
-			assert_condition(&w, master, CONDITION_CANDIDATE, READY_YES, "is known");
+			assert_condition(&w, master, CONDITION_CANDIDATE, READY_YES,
+					 "know and reach");
 		}
 	}
 	world_end(&w);

@@ -49,7 +49,7 @@ static void ready(void **state)
 	assert_int_equal(r.verdict, READY_YES);
 	assert_int_equal(r.reason_count, 0);
 	assert_string_equal(r.text, "failover ok: 3 of 3 Sentinels up, 2 needed, candidate 127.0.0.1:21002; "
-			"ACLs and masterauth not compared; a manual failover may pick another");
+			"ACLs and masterauth not checked; a manual failover may pick another");
 	world_end(&w);
 }
 
@@ -380,7 +380,7 @@ static void cluster(void **state)
 	struct readiness r = of_shard(&w, 7001);
 	assert_int_equal(r.verdict, READY_YES);
 	assert_string_equal(r.text, "failover ok: 2 of 2 other masters up, candidate 127.0.0.1:7004; "
-			"ACLs and masterauth not compared");
+			"ACLs and masterauth not checked");
 	/* The lost one cannot vote: with another one gone as well nobody is elected. */
 	link_lost(&w, 7002);
 	r = of_shard(&w, 7001);
@@ -423,7 +423,7 @@ static void plain_set(void **state)
 	link_up(&w, 21001);
 	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
 	/* Its master's word is enough: FAILOVER asks nobody else. */
-	assert_string_equal(look(&w).text, "no automatic failover: candidate 127.0.0.1:21002; ACLs and masterauth not compared");
+	assert_string_equal(look(&w).text, "no automatic failover: candidate 127.0.0.1:21002; ACLs and masterauth not checked");
 	link_up(&w, 21002);
 	link_lost(&w, 21002);
 	assert_has(look(&w).text, "NO failover: ");
@@ -431,7 +431,7 @@ static void plain_set(void **state)
 	info_replica(&w, 21002, 21001, 5000);
 	struct readiness r = look(&w);
 	assert_int_equal(r.verdict, READY_YES);
-	assert_string_equal(r.text, "no automatic failover: candidate 127.0.0.1:21002; ACLs and masterauth not compared");
+	assert_string_equal(r.text, "no automatic failover: candidate 127.0.0.1:21002; ACLs and masterauth not checked");
 	world_end(&w);
 }
 

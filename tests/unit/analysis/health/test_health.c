@@ -185,7 +185,7 @@ static void never_reached(void **state)
 	verdict_is(of_node(&w, 21004), HEALTH_WARNING, "no reply for at least 3 s");
 	assert_int_equal(of_node(&w, 21004).lead.since_ms, 0);
 	link_up(&w, 21004);
-	verdict_is(of_node(&w, 21004), HEALTH_UNKNOWN, "no INFO yet");
+	verdict_is(of_node(&w, 21004), HEALTH_UNKNOWN, "has sent no INFO yet");
 	world_end(&w);
 }
 

@@ -187,7 +187,7 @@ static void nodes_reported_up_by_cluster_peer_are_healthy(void **state)
 		assert_string_equal(group_status(w.m, group_of(&w, port)), "ok");
 	assert_string_equal(ready(&w, 7001).text,
 			    "failover ok: 2 of 2 other masters up, candidate 127.0.0.1:7004; ACLs "
-			    "and masterauth not compared");
+			    "and masterauth not checked");
 	world_end(&w);
 }
 

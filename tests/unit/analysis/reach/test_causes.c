@@ -12,7 +12,7 @@ static void silent_host_is_down_or_cut_off(void **state)
 	(void)state;
 	lose_host(&n, 2);
 	expect(&n, ROOT_HOST_DOWN,
-	       "host " C " is down or cut off for 12 s (1 replica, 1 Sentinel)");
+	       "host " C " is down or cut off for 12 s (affects 1 replica, 1 Sentinel)");
 	assert_int_equal(causes(&n)->items[0].alternatives, ROOT_BIT(ROOT_HOST_ISOLATED));
 	assert_string_equal(line_of(&n.w).effect, "clients can write");
 	assert_false(view_is_partial(n.w.m, only_deployment(&n.w), NULL));

@@ -199,7 +199,7 @@ static void confirmed_stall_shows_slow_state_immediately(void **state)
 		advance_without_reply(&s, 1200);
 		run(&s, &stalls[i], 1);
 		assert_string_equal(line_of(&s).state, "SLOW");
-		assert_has(line_of(&s).text, ": KEYS b");
+		assert_has(line_of(&s).text, ": KEYS ");
 		run(&s, &calm, 3);
 		assert_string_equal(line_of(&s).state, "OK");
 		assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
@@ -305,7 +305,7 @@ static void causes_are_sorted_by_share_of_time(void **state)
 	assert_int_equal(c.count, 3);
 	assert_string_equal(
 	    cause_text(&s, &c.items[0]),
-	    "KEYS from report (10.0.0.7:36866): 62 % of the time, up to 0.6 s a call");
+	    "KEYS from client report (10.0.0.7:36866): 62 % of the time, up to 0.6 s a call");
 	assert_has(cause_text(&s, &c.items[1]), "expiry: 300k keys");
 	assert_has(cause_text(&s, &c.items[2]),
 		   "needed a CPU 95 % of the time, but got one only 21 %");
@@ -421,8 +421,9 @@ static void outputs_report_slowness_after_key_frame_reload(void **state)
 					     .d = model_deployment(copy, g->deployment_id),
 					     .out = &out},
 			 g, &(struct problem){0});
-	assert_string_equal(buf_str(&out), " slow       KEYS from report (10.0.0.7:36866): 62 % of "
-					   "the time, up to 0.6 s a call, for 11 s\n");
+	assert_string_equal(buf_str(&out),
+			    " slow       KEYS from client report (10.0.0.7:36866): 62 % of "
+			    "the time, up to 0.6 s a call, for 11 s\n");
 	output_metrics(copy, s.w.now, NULL, &out);
 	assert_has(out.data, "\nredoubt_slow{deployment=\"mymaster\",master=\"mymaster\"} 1\n");
 	assert_has(out.data, ",cause=\"command\"} 0.62\n");

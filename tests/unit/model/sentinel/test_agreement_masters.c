@@ -45,7 +45,7 @@ static void two_say_master_from_the_start(void **state)
 	(void)state;
 	info_master(&w, 21003, 5000, "");
 	tick(&w, 2500);
-	assert_string_equal(all(&w).text, "two masters: 127.0.0.1:21001 is the real one, 127.0.0.1:21003 the old one");
+	assert_string_equal(all(&w).text, "two masters: 127.0.0.1:21001 is the current one, 127.0.0.1:21003 the old one");
 	s.role_reported = ROLE_MASTER;
 	s.role_reported_time_ms = 90000;
 	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &s, 1);
@@ -76,7 +76,7 @@ static void two_say_master(void **state)
 	struct agreement a = all(&w);
 	assert_true(a.split_brain && !a.masters_differ && !a.agree);
 	assert_int_equal(a.dissenting, 0);
-	assert_string_equal(a.text, "two masters for 2 s: 127.0.0.1:21001 is the real one, 127.0.0.1:21003 the "
+	assert_string_equal(a.text, "two masters for 2 s: 127.0.0.1:21001 is the current one, 127.0.0.1:21003 the "
 			"old one");
 	health_group(w.m, watched(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_CRITICAL);

@@ -54,7 +54,7 @@ static void test_all_agree(void **state)
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
 	assert_has(text, "failover ok");
 	assert_has(text, "voters     3 of 3 Sentinels reach each other; 2 are needed");
-	assert_has(text, "candidate  10.0.0.3 is known");
+	assert_has(text, "candidate  every running Sentinel knows and reaches 10.0.0.3");
 	assert_has(text, "next: 10.0.0.3, best priority: 50, the lowest number");
 	assert_has(text, "all 3 Sentinels agree");
 	assert_has(line_with(text, "master  "), "10.0.0.1");
