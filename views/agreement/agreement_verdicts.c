@@ -294,7 +294,7 @@ void agree_verdicts_add(struct agree_view *t, const struct view_context *c, cons
 	agreement_of(c->model, g, c->now_ms, &a);
 	if (a.split_brain && agree_awaits_demotion(c, g, &a))
 		agree_text_add(t, ABOUT_SPLIT, g->id, g->master_id, STYLE_WARNING, GLYPH_WARNING, 0,
-			       "%s, which is about to become a replica; no client write seen", a.text);
+			       "%s, which is about to become a replica; no client has written to it", a.text);
 	else if (a.split_brain)
 		split_add(t, c, g, &a);
 	readiness_add(t, c, g, a.split_brain);

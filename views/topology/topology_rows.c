@@ -350,7 +350,7 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 
 	say(row, HEALTH_OK, "%s", row->old_master && !row->silent ? "old master" : change);
 	if (!change[0] && lead && problem_is_demotion(lead)) {
-		say(row, lead->health, "about to become a replica; no client write seen");
+		say(row, lead->health, "about to become a replica; no client has written to it");
 		return;
 	}
 	if (!change[0] || !tells_role) /* else that explains that there are two masters */

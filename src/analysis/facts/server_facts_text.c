@@ -82,7 +82,8 @@ char *server_fact_text(const struct format_ctx *s, const struct server_fact *f,
 		WRITE("runs slow %s calls of up to %s ms", f->command,
 		      units_exact(units_calm(f->ms), time));
 	else if (f->kind == SERVER_FACT_SHARED_HISTORY)
-		WRITE("shares its history with master %s", history_peer_name(s, f->node, name));
+		WRITE("shares its replication history with master %s",
+		      history_peer_name(s, f->node, name));
 	else if (f->kind == SERVER_FACT_ERRORS)
 		write_rate("refuses", "request", f->count, out);
 	else if (f->kind == SERVER_FACT_EVICTIONS)

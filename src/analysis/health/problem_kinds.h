@@ -297,7 +297,7 @@ NODE_DATA_LOSS(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable 
 	       .relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_ROLES)
 NODE_DATA_LOSS(
     SECOND_MASTER_IDLE, .name = "second-master", .is_repairable = true, .state = "TWO MASTERS",
-    .words = "is {second or old} master{for}: no client write seen",
+    .words = "is {second or old} master{for}: no client has written to it",
     .line =
 	"{node} is a second master, where writes would be lost: {other} is master[ ({demotion})]",
     .brief = "{node} is a second master", .relation = RELATION_CONSEQUENCE,
@@ -717,13 +717,14 @@ NODE_WARNING(RESYNC_FAILS, .name = "resync-fails", .todo = "[{sync advice}|read 
 	     .event = EVENT_REPLICA_STUCK, .category = CATEGORY_CANNOT_SYNC, .words = "{sync}",
 	     .brief = "[{resync repeats}|full resync fails]", .family = FAMILY_REPLICATION,
 	     .evidence = EVIDENCE_RESYNCS, .facts = "{link facts}")
-NODE_WARNING(SHARED_HISTORY, .name = "shared-history", .is_logged = true,
-	     .means = {"their writes do not reach each other",
-		       "clients write to both. If one is a clone, give each its own configuration "
-		       "section"},
-	     .words = "is a second master: it shares its history with {other}, and {means}",
-	     .line = "{node} and {other} are both masters, and share a history",
-	     .brief = "{node} and {other} are both masters", .evidence = EVIDENCE_ROLES)
+NODE_WARNING(
+    SHARED_HISTORY, .name = "shared-history", .is_logged = true,
+    .means = {"their writes do not reach each other",
+	      "clients write to both. If one is a clone, give each its own configuration "
+	      "section"},
+    .words = "is a second master: it shares its replication history with {other}, and {means}",
+    .line = "{node} and {other} are both masters, and share a history",
+    .brief = "{node} and {other} are both masters", .evidence = EVIDENCE_ROLES)
 NODE_WARNING(HALF_OPEN, .name = "link-half-open", .is_logged = true,
 	     .words = "gets no data{for}: its master has dropped the link[; {todo}]",
 	     .brief = "was dropped by its master",

@@ -376,7 +376,7 @@ static void contradictions(void **state)
 	struct world w = sentinel_world();
 	(void)state;
 	info_master(&w, 21003, 10, "");
-	verdict_is(of_node(&w, 21003), HEALTH_CRITICAL, "is a second master: no client write seen");
+	verdict_is(of_node(&w, 21003), HEALTH_CRITICAL, "is a second master: no client has written to it");
 	info_replica(&w, 21003, 21001, 10);
 	info_replica(&w, 21001, 21009, 10);
 	verdict_is(of_node(&w, 21001), HEALTH_CRITICAL, "is a replica, should be master");
