@@ -97,10 +97,18 @@ check "a repeated scan shows growth" wait_screen "cache:page:new:\* .* \+[0-9]+ 
 screen_keys r Space
 wait_screen "Space continue"
 screen_keys Escape
-wait_screen "Slow log"
+wait_screen "M memory"
+screen_keys Space
 check "leaving closes its connection" wait_for 20 "no scan is connected" has_no_scan "$REPLICA"
-screen_keys M Space
-wait_screen "Space continue"
+
+cli "$MASTER" config set maxmemory-policy noeviction >/dev/null
+cli "$MASTER" config set maxmemory 1mb >/dev/null
+screen_keys '!'
+wait_screen "raise maxmemory"
+screen_keys Enter
+wait_screen "> 1 open +see which keys"
+screen_keys Enter Space
+check "a memory problem leads there first" wait_screen "Space continue"
 cli "$REPLICA" replicaof no one >/dev/null
 check "a promotion stops it" wait_screen "a failover or switchover began"
 screen_stop

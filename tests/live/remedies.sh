@@ -63,9 +63,9 @@ wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
 start_sentinel "$SENTINEL" "$MASTER" 1 60000
 wait_for 60 "the Sentinel lists the replica" sentinel_has_read_replicas "$SENTINEL"
 wait_for 60 "the commands are listed" list "$REPLICA" "$SENTINEL" kill-clients
-check memkeys runs memkeys
+check bigkeys runs bigkeys
 check "it finds the key" grep -q "large" "$WORK/output"
-check "on the replica" grep -q -- "-p $REPLICA " <(line_of memkeys)
+check "on the replica" grep -q -- "-p $REPLICA " <(line_of bigkeys)
 cli "$REPLICA" config set masterauth outdated >/dev/null
 check "an empty password is not sent" fails masterauth ""
 equal "so the setting stays" outdated "$(setting "$REPLICA" masterauth)"
@@ -197,7 +197,7 @@ check del-node runs del-node
 equal "it has left" 6 "$(cli "$A" cluster nodes | grep -c .)"
 
 wait_for 60 "the commands for a cluster are listed" list "$A" "$A" reshard
-check "memkeys in a cluster" runs memkeys
+check "bigkeys in a cluster" runs bigkeys
 check "it finds the keys of that shard" grep -qF "{b}" "$WORK/output"
 # Its prompts need a terminal, which delivers one line at a time.
 TERMINAL=(python3 -c 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) != 0)')

@@ -88,15 +88,14 @@ TYPED(DISCONNECT_NAMED, WHEN_REPORTED, "disconnect ",
 TYPED(ACKNOWLEDGE, WHEN_REPORTED, "ack ", "acknowledge the alert", .risk = NULL)
 TYPED(SEE_LOAD, WHEN_REPORTED, "screen load", "see the commands and clients on the Load screen",
       .risk = NULL)
+REMEDY(MEMKEYS, .kind = REMEDY_IS_TYPED, .at = AT_MASTER, .when = WHEN_KEYS_FILL_MEMORY,
+       .action = "memkeys", .title = "see which keys fill the memory")
 TYPED(SEE_QUORUM, WHEN_REPORTED, "screen quorum", "compare the members on the Quorum screen",
       .risk = NULL)
 TYPED(ROLL, WHEN_REPORTED, "roll", "restart or upgrade the servers, replicas first", .risk = NULL)
 
 /* --- commands that only read --- */
 
-COMMAND(MEMKEYS, AT_SCANNED, WHEN_KEYS_FILL_MEMORY, "memkeys",
-	"find the keys that use the most memory", .words = "memory usage largest keys",
-	.command = "{cli} --memkeys -i 0.01", .risk = SCANS)
 COMMAND(BIGKEYS, AT_SCANNED, WHEN_NOT_STOPPED, "bigkeys", "find the keys with the most elements",
 	.words = "big large keys scan", .command = "{cli} --bigkeys -i 0.01", .risk = SCANS)
 COMMAND(SLOWLOG, AT_DATA_NODE, WHEN_NOT_STOPPED, "slowlog",
