@@ -72,7 +72,15 @@ static const struct node *other_member_at(const struct model *m, const struct no
 {
 	const struct node *there = addr ? model_find_node(m, n->deployment_id, addr) : NULL;
 
-	return there && there != n && node_answers(there) ? there : NULL;
+	if (there && there != n)
+		return node_answers(there) ? there : NULL;
+	if (!there || !n->member || endpoint_equal(addr, node_dial(n)))
+		return NULL;
+	/* A cluster node gets the address that it announces, unless the owner has replied first. */
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		if (other != n && node_answers(other) && endpoint_equal(node_dial(other), addr))
+			return other;
+	return NULL;
 }
 
 const struct node *announced_address_owner(const struct model *m, const struct node *n)

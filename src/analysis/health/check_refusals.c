@@ -2,6 +2,8 @@
 #include "analysis/health/health_checks.h"
 
 #include "analysis/replication/stranger.h"
+#include "analysis/reach/misdirected.h"
+#include "model/announced.h"
 #include "model/clients/client_errors.h"
 #include "analysis/clients/client_recovery.h"
 #include "analysis/health/availability.h"
@@ -200,6 +202,16 @@ static bool ended_with_promotion(const struct node *n, const struct error_run *r
 	return n->info.mode != MODE_CLUSTER || r->last_ms <= n->role_ms;
 }
 
+/* Clients that follow the slot map then reach n instead of that node. */
+static bool is_announced_by_another(const struct model *m, const struct node *n)
+{
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		if (announced_address_owner(m, other) == n &&
+		    node_announces_wrong_address(m, other))
+			return true;
+	return false;
+}
+
 void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
 			struct problems *list)
 {
@@ -229,7 +241,10 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 		    (server_hands_over(n) ||
 		     stranger_effect_on(m, n, model_now_ms(m)) == STRANGER_UNREACHED))
 			continue;
-		p = problem_add(list, refine_by_cause(m, g, n, kind), n,
+		kind = refine_by_cause(m, g, n, kind);
+		if (kind == PROBLEM_WRONG_SHARD && is_announced_by_another(m, n))
+			continue;
+		p = problem_add(list, kind, n,
 				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);
 		p->what = (uint8_t)r->fault;
 		p->count = r->count;

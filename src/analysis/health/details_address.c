@@ -1,7 +1,6 @@
 /* The placeholders of problem texts and steps for wrong and outdated addresses. */
 #include "analysis/health/details_private.h"
 
-#include "analysis/reach/misdirected.h"
 #include "model/address.h"
 #include "model/announced.h"
 #include "model/known_server.h"
@@ -16,13 +15,13 @@ static void write_address(const struct detail *d, const struct endpoint *addr)
 /* Has a value if the node's own name is the address that it announces. */
 static void real_address(const struct detail *d)
 {
-	if (node_announces_wrong_address(d->m, d->n) && endpoint_is_set(&d->n->dial))
+	if (announced_difference_of(d->m, d->n) != ANNOUNCED_SAME && endpoint_is_set(&d->n->dial))
 		write_address(d, &d->n->dial);
 }
 
 static void wrong_address(const struct detail *d)
 {
-	if (node_announces_wrong_address(d->m, d->n))
+	if (announced_difference_of(d->m, d->n) != ANNOUNCED_SAME)
 		write_address(d, announced_address_of(d->m, d->n));
 }
 

@@ -697,7 +697,7 @@ void plan_recovery(struct planner *p, const struct group *g)
 	FOR_EACH_MEMBER(n, p->m, g)
 		if ((c.future || !has_data) && n != c.future)
 			plan_rejoin(c, n);
-	/* Any replica would dial the wrong address. */
-	if (c.future && !chain_problem(&c, PROBLEM_ANNOUNCES_WRONG, NULL))
+	/* A wrong address also misleads the replicas, so none is moved or added meanwhile. */
+	if (c.future && !p->has_kind[PROBLEM_ANNOUNCES_WRONG])
 		plan_replica_count(c);
 }
