@@ -317,6 +317,21 @@ static void add_default_step(struct status_rows *r, const struct headline *h)
 		text_append(r->text[1], STATUS_ROW_BYTES, "%s%s", gap, step);
 }
 
+/* In a single row, the request for an answer must not shorten the statement. */
+static void drop_crowding_request(const struct status_rows *r, const struct headline *h,
+				  const char *key, const struct forms *statements,
+				  struct forms *orders)
+{
+	int width = text_width(statements->text[0]) + text_width(GAP) + text_width(orders->text[0]);
+
+	if (!h->ask || r->columns[1] > 0 || width <= r->columns[0])
+		return;
+	struct headline plain = *h;
+
+	plain.ask = NULL;
+	list_orders(&plain, key, orders);
+}
+
 void status_rows_fill(struct status_rows *rows, const struct headline *h, const char *key)
 {
 	struct forms statements, steps = {0};
@@ -328,6 +343,8 @@ void status_rows_fill(struct status_rows *rows, const struct headline *h, const 
 		list_remarks(rows, h, key, &steps);
 	else
 		list_waits(rows, h, &steps);
+	if (has_order(h))
+		drop_crowding_request(rows, h, key, &statements, &steps);
 	if (rows->columns[1] <= 0)
 		fill_one_row(rows, &statements, has_order(h) ? &steps : NULL);
 	else
