@@ -82,7 +82,7 @@ static void format_summary(const struct unseen *u, const char *bound, char *out,
 		text_format(more, sizeof(more), "; %zu critical", u->count);
 	units_duration(u->outages.total_ms, total);
 	if (!has_outages(u))
-		text_format(out, size, "%zu critical", u->count);
+		text_format(out, size, "%zu critical event%s", u->count, u->count == 1 ? "" : "s");
 	else if (u->outages.count == 1)
 		text_format(out, size, "1 outage of %s%s%s", bound, total, more);
 	else

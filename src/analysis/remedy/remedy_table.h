@@ -45,7 +45,7 @@ ACTION(REPLICATE, AT_EMPTY_MASTER, WHEN_NOT_STOPPED, "replicate", "make it a rep
 ACTION(MOVE_SPARE, AT_MASTER, WHEN_SPARE_REPLICA, "replicate",
        "move a spare replica to this master", IN_CLUSTER)
 ACTION(ATTACH_COPY, AT_MASTER, WHEN_MASTER, "add-replica",
-       "if it is a former replica, attach the copy again", .needs_newcomer = true)
+       "if it is a former replica, make it a replica again", .needs_newcomer = true)
 ACTION(DISCONNECT, AT_DATA_NODE, WHEN_NOT_STOPPED, "disconnect", "close that client's connections",
        .needs_aim = true)
 ACTION(DISCONNECT_STUCK, AT_DATA_NODE, WHEN_ENDPOINT, "disconnect-stuck",

@@ -19,7 +19,7 @@ static void cluster_verified(void **state)
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:7004");
 	assert_has(a->sheet.target, "127.0.0.1:7004  (replica)");
 	assert_true(has_line(a, "promoted", "(with 5461 slots)"));
-	assert_true(has_line(a, "cluster", "majority 2"));
+	assert_true(has_line(a, "cluster", "2 votes needed"));
 	assert_true(action_recheck(a, w.m, w.now));
 	action_sent(a, w.now);
 	w.now += 100;

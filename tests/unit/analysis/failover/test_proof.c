@@ -68,7 +68,8 @@ static void all_conditions_are_met(void **state)
 	assert_int_equal(look(&w, 21001).verdict, READY_YES);
 	assert_condition(&w, 21001, CONDITION_VOTERS, READY_YES,
 			 "3 of 3 Sentinels reach each other");
-	assert_condition(&w, 21001, CONDITION_CANDIDATE, READY_YES, "knows and reaches 21002");
+	assert_condition(&w, 21001, CONDITION_CANDIDATE, READY_YES,
+			 "knows and reaches 127.0.0.1:21002");
 	assert_condition(&w, 21001, CONDITION_DATA, READY_YES, "21002 is in sync");
 	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "allow writes");
 	world_end(&w);
