@@ -148,10 +148,10 @@ static void data_above_maxmemory_is_reported(void **state)
 	assert_successor_for(MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA,
 			     MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA, SUCCESSOR_FINE,
 			     "");
-	assert_successor_for(
-	    MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA,
-	    MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_WORSE,
-	    "would refuse every write: its maxmemory is 19 MB (noeviction), the data 32 MB");
+	assert_successor_for(MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA,
+			     MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_WORSE,
+			     "would refuse every write: its maxmemory is 19 MB (noeviction), but "
+			     "the data takes 32 MB");
 	/* Memory that the server does not count for maxmemory does not matter:
 	 * evict.c:getMaxmemoryState. */
 	assert_successor_for(MEMORY_INFO(34000000, 0, 0, "noeviction") DATA,
@@ -161,30 +161,32 @@ static void data_above_maxmemory_is_reported(void **state)
 	assert_successor_for(MEMORY_INFO(17000000, 0, 0, "noeviction") DATA,
 			     MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_FINE,
 			     "");
-	assert_successor_for(
-	    MEMORY_INFO(34000000, 0, 60000000, "allkeys-lru") DATA,
-	    MEMORY_INFO(34000000, 0, 20000000, "allkeys-lru") DATA, SUCCESSOR_WORSE,
-	    "would evict 13 MB, some 12k of 30k keys: its maxmemory is 19 MB, the data 32 "
-	    "MB");
+	assert_successor_for(MEMORY_INFO(34000000, 0, 60000000, "allkeys-lru") DATA,
+			     MEMORY_INFO(34000000, 0, 20000000, "allkeys-lru") DATA,
+			     SUCCESSOR_WORSE,
+			     "would evict 13 MB, some 12k of 30k keys: its maxmemory is 19 MB, but "
+			     "the data takes 32 "
+			     "MB");
 }
 
 static void volatile_policy_evicts_only_keys_with_ttl(void **state)
 {
 	(void)state;
-	assert_successor_for(
-	    DATA, MEMORY_INFO(34000000, 0, 20000000, "volatile-lru") DATA, SUCCESSOR_WORSE,
-	    "would refuse every write: its maxmemory is 19 MB (volatile-lru, no key expires), "
-	    "the data 32 MB");
-	assert_successor_for(
-	    KEYS(30000, 20000),
-	    MEMORY_INFO(34000000, 0, 20000000, "volatile-lru") KEYS(30000, 20000), SUCCESSOR_WORSE,
-	    "would evict 13 MB, some 12k of 30k keys: its maxmemory is 19 MB, the data 32 "
-	    "MB");
+	assert_successor_for(DATA, MEMORY_INFO(34000000, 0, 20000000, "volatile-lru") DATA,
+			     SUCCESSOR_WORSE,
+			     "would refuse every write: its maxmemory is 19 MB (volatile-lru, no "
+			     "key expires), but the data takes 32 MB");
+	assert_successor_for(KEYS(30000, 20000),
+			     MEMORY_INFO(34000000, 0, 20000000, "volatile-lru") KEYS(30000, 20000),
+			     SUCCESSOR_WORSE,
+			     "would evict 13 MB, some 12k of 30k keys: its maxmemory is 19 MB, but "
+			     "the data takes 32 "
+			     "MB");
 	assert_successor_for(
 	    KEYS(30000, 3000), MEMORY_INFO(34000000, 0, 20000000, "volatile-lru") KEYS(30000, 3000),
 	    SUCCESSOR_WORSE,
 	    "would evict all 3.0k keys that expire, and refuse every write: its maxmemory "
-	    "is 19 MB, the data 32 MB");
+	    "is 19 MB, but the data takes 32 MB");
 }
 
 /* A smaller maxmemory is no reason to refuse a switchover while the data fits. */
@@ -219,7 +221,7 @@ static void full_cache_tolerates_small_memory_difference(void **state)
 	assert_successor_for(
 	    MEMORY_INFO(60000000, 0, 60000000, "allkeys-lru") DATA,
 	    MEMORY_INFO(60000000, 0, 50000000, "allkeys-lru") DATA, SUCCESSOR_WORSE,
-	    "would evict 9.5 MB, some 5.0k of 30k keys: its maxmemory is 48 MB, the data "
+	    "would evict 9.5 MB, some 5.0k of 30k keys: its maxmemory is 48 MB, but the data takes "
 	    "57 MB");
 }
 
@@ -231,7 +233,7 @@ static void refusing_writes_like_master_is_only_a_drawback(void **state)
 	    MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA,
 	    MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_HAS_DRAWBACK,
 	    "would refuse every write, as the master does now: its maxmemory is 19 MB "
-	    "(noeviction), the data 32 MB");
+	    "(noeviction), but the data takes 32 MB");
 }
 
 /* --- keys ------------------------------------------------------------------------------------- */
@@ -420,7 +422,7 @@ static void text_has_address_problem_and_remedy(void **state)
 	(void)state;
 	assert_string_equal(successor_text(node_at(&w, 21002), &s, text, sizeof(text)),
 			    "127.0.0.1:21002 would refuse every write: its maxmemory is 19 MB "
-			    "(noeviction), the data 32 MB. Raise its maxmemory first");
+			    "(noeviction), but the data takes 32 MB. Raise its maxmemory first");
 	/* An unreachable replica is not evaluated. */
 	link_lost(&w, 21002);
 	assert_successor(&w, SUCCESSOR_FINE, "");

@@ -30,7 +30,7 @@ static void undersized_candidate_is_reported(void **state)
 	assert_warning(
 	    &w,
 	    "if 21001 fails, 21002 is promoted, but would refuse every write: its maxmemory "
-	    "is 20 MB (noeviction), the data 32 MB",
+	    "is 20 MB (noeviction), but the data takes 32 MB",
 	    "at 21002: raise its maxmemory first");
 	assert_int_equal(ready_of(&w).verdict, READY_DOUBTFUL);
 	world_end(&w);

@@ -515,7 +515,7 @@ static void test_a_broken_link_precedes_its_resync(void **state)
 	free(text);
 	c = context(&w);
 	assert_has(topology_node_row(&c, &texts, n->id, n->group_id).state,
-		   "for 12 s, full resync unless it reconnects in");
+		   "for 12 s, needs a full resync unless it reconnects in");
 	arena_clear(&texts);
 	world_end(&w);
 }
