@@ -14,6 +14,8 @@
 #include "model/model.h"
 
 #define PLANNED_STOP_MS 3600000
+/* The time that a drained server has to start, once another one on its host has. */
+#define PLANNED_START_MS 60000
 
 void planned_stop_format(const struct planned_stop *stop, struct buf *out);
 /* Returns the rest of the line after the plan and a space, or NULL if it starts with no plan. */
@@ -21,8 +23,12 @@ const char *planned_stop_parse(const char *line, struct planned_stop *out);
 /* Returns false if the line is of another kind. */
 bool planned_stop_apply(struct model *m, uint32_t node_id, const char *line);
 
-/* True if n has restarted, or returned from an outage, since its stop was planned. */
-bool planned_stop_has_returned(const struct model *m, const struct node *n);
+/*
+ * True if a stop of n would now be a fault: it has been back, or has become master. A drain also
+ * ends if another server on the host has become master, or has come back without n.
+ */
+bool planned_stop_is_over(const struct model *m, const struct node *n,
+			  const struct planned_stop *stop);
 /* Expects n's return if it is down as planned. A master never is: its clients need it. */
 struct expectation expect_planned_return(const struct model *m, const struct node *n);
 /* True if that expectation holds. */

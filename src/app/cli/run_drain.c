@@ -213,9 +213,9 @@ static int print_result(struct run *r, const struct drain *d)
 		    (v->reasons[i].answer == STOP_YES &&
 		     (d->done == 0 || v->reasons[i].kind == STOP_MODULE)))
 			run_print(r, RUN_WARNING, 0, v->reasons[i].text);
-	/* The script is about to stop the host, although the drain had nothing to move. */
-	if (d->count == 0 && status_of(r, d) == 0)
-		planned_stops_set_host(r->app->planned_stops, d->host, true);
+	/* The exit status decides whether a script stops the host, whatever was moved. */
+	if (d->count == 0 ? status_of(r, d) == 0 : d->done > 0 && status_of(r, d) != 0)
+		planned_stops_set_host(r->app->planned_stops, d->host, d->count == 0);
 	return run_end(r, status_of(r, d), 0, text);
 }
 

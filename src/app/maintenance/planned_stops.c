@@ -43,6 +43,7 @@ struct visit {
 	char path[HISTORY_PATH_BYTES];
 	int64_t wall_ms;
 	struct table changes, file; /* `file` includes the changes */
+	const char *flaw;           /* of the file; NULL: none */
 	int error;
 };
 
@@ -53,6 +54,7 @@ struct planned_stops {
 	struct background_job *job; /* NULL: none is running */
 	int64_t visited_ms;
 	bool is_writing;
+	bool has_reported_flaw;
 };
 
 /* --- the table -------------------------------------------------------------------------------- */
@@ -82,30 +84,53 @@ static bool has_changes(const struct table *t)
 
 /* --- the file --------------------------------------------------------------------------------- */
 
-/* After a change of the clock, a plan from the future would last too long. */
-static bool parse_line(const char *line, int64_t wall_ms, struct entry *out)
+static bool parse_line(const char *line, struct entry *out)
 {
 	const char *addr = planned_stop_parse(line, &out->stop);
-	int64_t age_ms = wall_ms - out->stop.wall_ms;
 
-	return addr && age_ms > -CLOSE_MS && age_ms < PLANNED_STOP_MS && addr[0] &&
-	       endpoint_parse(&out->addr, addr, 0);
+	return addr && addr[0] && endpoint_parse(&out->addr, addr, 0);
 }
 
-static void read_table(const char *path, int64_t wall_ms, struct table *out)
+/* After a change of the clock, a plan from the future would last too long. */
+static bool is_current(const struct entry *e, int64_t wall_ms)
 {
-	struct buf text = BUF_INIT;
+	int64_t age_ms = wall_ms - e->stop.wall_ms;
+
+	return age_ms > -CLOSE_MS && age_ms < PLANNED_STOP_MS;
+}
+
+/* Returns false if any line is malformed. The others count all the same. */
+static bool parse_lines(char *lines, int64_t wall_ms, struct table *out)
+{
 	struct entry entry = {0};
-	struct stat st;
+	bool is_whole = true;
 	char *rest;
 
-	if (file_read(path, FILE_BYTES, &text, &st) && file_is_trusted(&st) &&
-	    strncmp(buf_str(&text), HEADER, strlen(HEADER)) == 0)
-		for (char *line = strtok_r(text.data + strlen(HEADER), "\n", &rest); line;
-		     line = strtok_r(NULL, "\n", &rest))
-			if (parse_line(line, wall_ms, &entry))
-				put(out, &entry);
+	for (char *line = strtok_r(lines, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+		if (!parse_line(line, &entry))
+			is_whole = false;
+		else if (is_current(&entry, wall_ms))
+			put(out, &entry);
+	return is_whole;
+}
+
+/* Returns why the file or a part of it is ignored, or NULL. */
+static const char *read_table(const char *path, int64_t wall_ms, struct table *out)
+{
+	struct buf text = BUF_INIT;
+	const char *flaw = NULL;
+	struct stat st;
+
+	if (!file_read(path, FILE_BYTES, &text, &st))
+		flaw = errno == ENOENT || errno == ENOTDIR ? NULL : "cannot be read";
+	else if (!file_is_trusted(&st))
+		flaw = "can be written by others";
+	else if (strncmp(buf_str(&text), HEADER, strlen(HEADER)) != 0)
+		flaw = "has an unknown format";
+	else if (!parse_lines(text.data + strlen(HEADER), wall_ms, out))
+		flaw = "is damaged";
 	buf_free(&text);
+	return flaw;
 }
 
 /* Runs under the file's lock, so the changes of other sessions are kept. */
@@ -137,7 +162,7 @@ static void visit_file(void *data)
 	struct buf err = BUF_INIT;
 
 	if (v->changes.count == 0)
-		read_table(v->path, v->wall_ms, &v->file);
+		v->flaw = read_table(v->path, v->wall_ms, &v->file);
 	else if (state_dir(dir, sizeof(dir), &err))
 		v->error = file_replace(v->path, merge_changes, v, NULL);
 	else
@@ -154,6 +179,18 @@ static void free_visit(void *data)
 	free(v);
 }
 
+static void report_flaw(struct planned_stops *stops, const char *flaw)
+{
+	char what[SENTENCE_BYTES];
+
+	if (flaw && !stops->has_reported_flaw) {
+		text_format(what, sizeof(what),
+			    "the file planned-stops %s, so drains may be forgotten", flaw);
+		app_say_trouble(stops->app, what, stops->path);
+	}
+	stops->has_reported_flaw = flaw != NULL;
+}
+
 /* A change that this session has made meanwhile wins. */
 static void end_visit(void *data)
 {
@@ -161,6 +198,7 @@ static void end_visit(void *data)
 	struct planned_stops *stops = v->stops;
 
 	stops->job = NULL;
+	report_flaw(stops, v->flaw);
 	if (v->error != 0)
 		app_say_trouble(stops->app, "other sessions will not expect the servers to stop",
 				strerror(v->error));
@@ -265,24 +303,28 @@ static bool is_dashboard(const struct planned_stops *stops)
 	return stops->app->options->mode == RUN_SCREEN;
 }
 
-/* A return is shared too, or a later dashboard would take the server's next crash for planned. */
-static void update_node(struct planned_stops *stops, const struct node *n, const struct entry *e)
+static void tell_model(struct planned_stops *stops, const struct node *n, const struct entry *e)
 {
 	struct buf line = BUF_INIT;
 
-	if (e->stop.wall_ms != n->planned_stop.wall_ms ||
-	    e->stop.reason != n->planned_stop.reason) {
-		planned_stop_format(&e->stop, &line);
-		app_observe_local(stops->app, ASK_ROLL_LINE, n->id,
-				  (union local_facts){.roll = {buf_str(&line), true}});
-		buf_free(&line);
-	} else if (e->stop.reason != PLANNED_NONE &&
-		   planned_stop_has_returned(stops->app->model, n)) {
-		plan(stops, n, PLANNED_NONE);
-	}
+	if (e->stop.wall_ms == n->planned_stop.wall_ms && e->stop.reason == n->planned_stop.reason)
+		return;
+	planned_stop_format(&e->stop, &line);
+	app_observe_local(stops->app, ASK_ROLL_LINE, n->id,
+			  (union local_facts){.roll = {buf_str(&line), true}});
+	buf_free(&line);
 }
 
-static void update_model(struct planned_stops *stops)
+/* A plan's end is shared too, or a later dashboard would take the next crash for planned. */
+static void update_node(struct planned_stops *stops, const struct node *n, const struct entry *e)
+{
+	if (e->stop.reason != PLANNED_NONE && planned_stop_is_over(stops->app->model, n, &e->stop))
+		plan(stops, n, PLANNED_NONE);
+	else if (is_dashboard(stops))
+		tell_model(stops, n, e);
+}
+
+static void update_nodes(struct planned_stops *stops)
 {
 	for (size_t i = 0; i < stops->table.count; i++) {
 		if (clock_wall_ms() - stops->table.entries[i].stop.wall_ms >= PLANNED_STOP_MS)
@@ -304,8 +346,7 @@ void planned_stops_tick(struct planned_stops *stops)
 	bool is_read_due =
 	    is_dashboard(stops) && clock_mono_ms() - stops->visited_ms >= READ_INTERVAL_MS;
 
-	if (is_dashboard(stops))
-		update_model(stops);
+	update_nodes(stops);
 	if (stops->path[0] && !stops->job && (is_read_due || has_changes(&stops->table)))
 		start_visit(stops);
 }
@@ -321,8 +362,7 @@ struct planned_stops *planned_stops_new(struct app *app)
 	    !state_dir_path(dir, sizeof(dir)))
 		return stops;
 	text_format(stops->path, sizeof(stops->path), "%s/planned-stops", dir);
-	if (is_dashboard(stops))
-		read_table(stops->path, clock_wall_ms(), &stops->table);
+	read_table(stops->path, clock_wall_ms(), &stops->table);
 	return stops;
 }
 
@@ -330,6 +370,8 @@ void planned_stops_free(struct planned_stops *stops)
 {
 	if (!stops)
 		return;
+	if (!is_dashboard(stops)) /* a command may end before its next tick */
+		update_nodes(stops);
 	if (stops->path[0] && has_changes(&stops->table) &&
 	    background_job_wait(stops->job, CLOSE_MS)) {
 		start_visit(stops);

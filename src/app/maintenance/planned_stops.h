@@ -1,7 +1,7 @@
 /*
  * Notes the servers that a drain or a rolling restart expects to stop (planned_stop.h), and shares
- * that with the user's other sessions through a file in the state directory. Every mode writes
- * there, but only a dashboard tells its model.
+ * that with the user's other sessions through a file in the state directory. Every mode notes
+ * there when a plan begins and ends, but only a dashboard tells its model.
  */
 #ifndef MAINTENANCE_PLANNED_STOPS_H
 #define MAINTENANCE_PLANNED_STOPS_H
@@ -13,7 +13,7 @@ struct deployment;
 struct planned_stops;
 struct roll_plan;
 
-/* A dashboard reads the file, so call this before the event loop starts. */
+/* Reads the file, so call this before the event loop starts. */
 struct planned_stops *planned_stops_new(struct app *app);
 /* Waits briefly until the changes are written. Here and below, `stops` may be NULL. */
 void planned_stops_free(struct planned_stops *stops);

@@ -2,6 +2,7 @@
 #include "analysis/maintenance/planned_stop.h"
 #include "analysis/plan/plan.h"
 #include "analysis/status_line/headline.h"
+#include "app/cli/run.h"
 #include "app/maintenance/drain.h"
 #include "app/maintenance/roll_session.h"
 #include "base/clock.h"
@@ -445,6 +446,131 @@ static void a_stored_plan_lasts_an_hour(void **state)
 	rig_end(NULL);
 }
 
+static void a_promotion_ends_the_drain_of_the_whole_host(void **state)
+{
+	(void)state;
+	FOR_EACH_RIG_KIND(kind)
+	{
+		next_with_history(kind, "the drained server becomes master again, and crashes");
+		struct rig_process *p = rig_dashboard("");
+
+		assert_int_equal(rig_run(DRAIN), 0);
+		rig_pass(15000);
+		assert_int_equal(rig_node(p, OLD)->planned_stop.reason, PLANNED_DRAIN);
+		assert_int_equal(
+		    rig_run(kind == KIND_SENTINEL
+				? "--switchover mymaster --to 10.0.0.1:7001 --yes"
+				: "--switchover 10.0.0.2:7002 --to 10.0.0.1:7001 --yes"),
+		    0);
+		rig_pass(3000);
+		outage_fail(&rig.o, OLD, IS_STOPPED);
+		rig_pass(30000);
+		assert_int_equal(rig_node(p, OLD)->planned_stop.reason, PLANNED_NONE);
+		assert_true(has_step_for(p, OLD));
+		if (kind == KIND_SENTINEL)
+			assert_int_equal(rig_node(p, VOTER)->planned_stop.reason, PLANNED_NONE);
+	}
+	rig_end(NULL);
+}
+
+static void a_return_that_only_a_script_saw_ends_the_drain(void **state)
+{
+	(void)state;
+	next_with_history(KIND_SENTINEL, "a script drains, reboots and waits; then a crash");
+	assert_int_equal(rig_run(DRAIN), 0);
+	rig_pass(3000);
+	stop_first_host();
+	outage_start(&rig.o, OLD, AS_CONFIGURED);
+	outage_start(&rig.o, VOTER, AS_CONFIGURED);
+	assert_int_equal(rig_run("--wait-ready 10.0.0.1"), 0);
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	struct rig_process *p = rig_dashboard("");
+
+	rig_pass(8000);
+	assert_true(has_step_for(p, OLD));
+	rig_end(NULL);
+}
+
+static void a_server_must_return_with_its_host(void **state)
+{
+	(void)state;
+	next_with_history(KIND_SENTINEL, "after the reboot, only the Sentinel starts");
+	struct rig_process *p = rig_dashboard("");
+
+	assert_int_equal(rig_run(DRAIN), 0);
+	rig_pass(3000);
+	stop_first_host();
+	outage_start(&rig.o, VOTER, AS_CONFIGURED);
+	rig_pass(PLANNED_START_MS - 10000);
+	assert_no_order(p);
+	rig_pass(15000);
+	assert_true(has_step_for(p, OLD));
+	rig_end(NULL);
+}
+
+static void a_drain_that_forbids_the_reboot_plans_no_stop(void **state)
+{
+	(void)state;
+	next_with_history(KIND_SENTINEL, "the host has one of the last two Sentinels");
+	struct rig_process *p = rig_dashboard("");
+
+	outage_stop(&rig.o, VOTER + 2);
+	rig_pass(8000);
+	assert_int_equal(rig_run(DRAIN), EXIT_PARTLY);
+	assert_int_not_equal(rig.o.master, OLD);
+	rig_pass(3000);
+	stop_first_host();
+	assert_true(has_step_for(p, OLD));
+	assert_true(has_step_for(p, VOTER));
+	rig_end(NULL);
+}
+
+/* `format` is the file's first line. The rest is the sample of format 1. */
+static void write_planned_stops(const char *format, const char *more)
+{
+	long long now_ms = clock_wall_ms();
+	char text[400];
+
+	snprintf(text, sizeof(text),
+		 "%s\n"
+		 "stop %lld drain anna 10.0.0.2:7002\n"
+		 "stop %lld roll anna 10.0.0.3:7003\n"
+		 "stop %lld over ? [2001:db8::1]:7001\n"
+		 "stop 1799525053689 drain anna /run/redis/redis server.sock\n"
+		 "%s",
+		 format, now_ms, now_ms, now_ms, more);
+	rig_write_file("redoubt/planned-stops", text);
+}
+
+static void a_flawed_file_of_planned_stops_is_reported(void **state)
+{
+	static const struct {
+		const char *format, *more;
+		bool is_read, is_reported;
+	} files[] = {
+	    {"redoubt planned stops 1", "", true, false},
+	    {"redoubt planned stops 1", "stop 17995", true, true},
+	    {"redoubt planned stops 2", "", false, true},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+		next_with_history(KIND_REPLICATION, files[i].format);
+		struct rig_process *p = rig_dashboard("");
+
+		rig_pass(5000);
+		write_planned_stops(files[i].format, files[i].more);
+		rig_pass(3000);
+		assert_int_equal(rig_node(p, NEW)->planned_stop.reason,
+				 files[i].is_read ? PLANNED_DRAIN : PLANNED_NONE);
+		assert_int_equal(rig_node(p, OTHER)->planned_stop.reason,
+				 files[i].is_read ? PLANNED_ROLL : PLANNED_NONE);
+		assert_int_equal(strstr(p->app->notice, "planned-stops") != NULL,
+				 files[i].is_reported);
+	}
+	rig_end(NULL);
+}
+
 static void a_roll_expects_only_its_next_step_to_stop(void **state)
 {
 	(void)state;
@@ -483,6 +609,11 @@ int main(void)
 	    RIG_TEST(a_drained_host_may_stop_once),
 	    RIG_TEST(other_faults_beside_a_drained_host_keep_their_steps),
 	    RIG_TEST(a_stored_plan_lasts_an_hour),
+	    RIG_TEST(a_promotion_ends_the_drain_of_the_whole_host),
+	    RIG_TEST(a_return_that_only_a_script_saw_ends_the_drain),
+	    RIG_TEST(a_server_must_return_with_its_host),
+	    RIG_TEST(a_drain_that_forbids_the_reboot_plans_no_stop),
+	    RIG_TEST(a_flawed_file_of_planned_stops_is_reported),
 	    RIG_TEST(a_roll_expects_only_its_next_step_to_stop),
 	};
 
