@@ -61,8 +61,6 @@ static void find_views(struct plan *plan, size_t view_count, enum deployment_kin
 			if (plan->views[i]->ops == ops[part])
 				plan->view[part] = i;
 	}
-	if (!last_failover_is_known(plan->c))
-		plan->view[FAILOVER] = ABSENT;
 	if (!plan->c->judged || plan->c->judged->verdict.health < HEALTH_WARNING || plan->c->discovering)
 		plan->view[PLAN] = ABSENT;
 }
@@ -138,6 +136,7 @@ static int failover_width(int width)
 static void place_details(struct plan *plan, struct rect area)
 {
 	bool is_wide = area.width >= WIDE_COLUMNS;
+	bool has_failover = !is_wide && has(plan, FAILOVER) && last_failover_is_known(plan->c);
 
 	if (!is_wide && area.height >= DETAILS_TALL && has(plan, TRENDS)) {
 		int rows = area.height / 2;
@@ -147,14 +146,17 @@ static void place_details(struct plan *plan, struct rect area)
 		area.height -= rows;
 	}
 	area = place(plan, TRENDS, area, is_wide ? area.width / 2 : area.width * 2 / 5);
-	if (!is_wide && !has(plan, PLAN) && area.width >= 2 * FAILOVER_MIN)
-		area = place(plan, FAILOVER, area, failover_width(area.width));
-	if (has(plan, PLAN))
+	if (has(plan, PLAN)) {
 		place(plan, PLAN, area, area.width);
-	else
-		place(plan, !is_wide && has(plan, FAILOVER) && !plan->c->has_selection ? FAILOVER : NODE, area, area.width);
+	} else if (has_failover && area.width >= 2 * FAILOVER_MIN) {
+		area = place(plan, FAILOVER, area, failover_width(area.width));
+		place(plan, NODE, area, area.width);
+	} else {
+		place(plan, has_failover && !plan->c->has_selection ? FAILOVER : NODE, area, area.width);
+	}
 }
 
+/* The last failover has its pane before there is one, or the log would narrow in the middle of an incident. */
 static void place_log(struct plan *plan, struct rect area, bool has_details)
 {
 	enum part beside = has_details ? FAILOVER : has(plan, PLAN) ? PLAN : TRENDS;

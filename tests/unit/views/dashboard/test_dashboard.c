@@ -167,7 +167,7 @@ static void test_large_screen(void **state)
 
 	(void)state;
 	desk_lay(&d, 56, 200);
-	assert_int_equal(d.count, 5); /* no failover yet, and no plan */
+	assert_int_equal(d.count, 6); /* no plan */
 	tree = rect_of(d.rects, d.count, TOPOLOGY);
 	slots = rect_of(d.rects, d.count, SLOTS);
 	node = rect_of(d.rects, d.count, NODE);
@@ -179,7 +179,7 @@ static void test_large_screen(void **state)
 	assert_int_equal(rect_of(d.rects, d.count, TRENDS)->width + node->width, 200);
 	assert_true(node->height >= 9);
 	assert_in_range(events->height, 55 / 5, 55 / 4);
-	assert_int_equal(events->width, 200);
+	assert_int_equal(events->width + rect_of(d.rects, d.count, FAILOVER)->width, 200);
 	desk_done(&d, &w);
 }
 
@@ -193,7 +193,7 @@ static void test_after_a_failover(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(screens) / sizeof(screens[0]); i++) {
 		desk_lay(&d, screens[i][0], screens[i][1]);
-		assert_false(shown(d.rects, d.count, FAILOVER));
+		assert_int_equal(shown(d.rects, d.count, FAILOVER), screens[i][1] == 200);
 		assert_true(shown(d.rects, d.count, TRENDS) && shown(d.rects, d.count, NODE));
 		/* An empty box of events takes no half of the screen. */
 		assert_true(rect_of(d.rects, d.count, EVENTS)->height * 5 <= screens[i][0] * 2);
