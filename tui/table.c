@@ -192,6 +192,18 @@ static bool follows_title(const struct table *t, size_t i)
 	return false;
 }
 
+/* True if the gap on the left of column i may hold the arrow of the sorted column. */
+static bool follows_arrow(const struct table *t, size_t i)
+{
+	const struct table_column *column = &t->columns[i];
+	size_t left = i;
+
+	while (left > 0 && t->width[left - 1] <= 0)
+		left--;
+	return left > 0 && t->sorted == &t->columns[left - 1] && t->sorted->right &&
+	       column->right && text_width(column->title) >= t->width[i];
+}
+
 /* The arrow of a right-aligned title may take the gap on its left, or else the one on its right. */
 static void draw_title(const struct table *t, size_t i, const struct pane *p, int from)
 {
@@ -208,8 +220,10 @@ static void draw_title(const struct table *t, size_t i, const struct pane *p, in
 	/* A part of a word names no column. */
 	if ((used > room && !sorted) || (from > 0 && (x <= from || used == 0)))
 		return;
+	int gap = !follows_arrow(t, i);
+
 	if (from > 0)
-		pane_textf(p, 0, x - 1, -1, STYLE_DIM, "%*s", used + sorted + 2, "");
+		pane_textf(p, 0, x - gap, -1, STYLE_DIM, "%*s", gap + used + sorted + 1, "");
 	x = pane_text(p, 0, x, room, sorted ? STYLE_TITLE : STYLE_DIM, column->title);
 	if (sorted)
 		pane_glyph(p, 0, x, STYLE_TITLE, t->descending ? GLYPH_MORE_DOWN : GLYPH_MORE_UP);

@@ -63,22 +63,21 @@ static bool follows_selection(const struct view *v, size_t screen)
 	return (screen <= SCREEN_FLEET || screen == SCREEN_MAP) && lists_servers(v);
 }
 
-/* The fleet has masters only. For a Sentinel, it selects the first master of the deployment. */
+/* The fleet has no Sentinels. For one, it selects the first master of the deployment. */
 static void widen_to_group(const struct ui *ui, struct selection *s)
 {
 	const struct deployment *d = model_deployment(ui_model(ui), s->deployment_id);
 
-	s->node_id = 0;
 	if (s->group_id == 0 && d && d->group_count > 0)
 		s->group_id = d->groups[0]->id;
 }
 
-static bool is_on_group(const struct view *v, uint32_t group_id)
+static bool is_on(const struct view *v, const struct selection *s)
 {
 	struct selection own = {0};
 
 	v->ops->selection(v, &own);
-	return v->list.chosen && own.group_id == group_id;
+	return v->list.chosen && own.group_id == s->group_id && own.node_id == s->node_id;
 }
 
 void ui_selection_show(struct ui *ui, size_t screen, const struct view_context *c)
@@ -95,7 +94,7 @@ void ui_selection_show(struct ui *ui, size_t screen, const struct view_context *
 		s.node_id = 0;
 	if (v->ops == &fleet_view)
 		widen_to_group(ui, &s);
-	if (v->ops == &fleet_view && is_on_group(v, s.group_id))
+	if (v->ops == &fleet_view && is_on(v, &s))
 		return; /* its own cursor has led to this deployment */
 	list_forget(&v->list);
 	if (v->ops->reveal)

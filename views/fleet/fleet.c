@@ -1,7 +1,7 @@
 /* The fleet: the masters of all deployments in one table, the worst first, above one log.
  *
  * A deployment has a row of its own if its shards are too many, or if its masters' rows do not show what
- * is wrong with it. The healthy shards of such a cluster get the rows that are left.
+ * is wrong with it. The healthy shards of such a cluster get the rows that are left, and then the replicas.
  * What a master's row says is filled in when it is drawn. */
 #include <stdlib.h>
 
@@ -175,6 +175,17 @@ static double order_value_of_all(const struct fleet *f, const struct view_contex
 	return most;
 }
 
+/* An old master counts too, so that a failover moves no pane. */
+static size_t server_rows(const struct view_context *c, const struct deployment *d)
+{
+	size_t servers = d->member_count;
+
+	if (d->kind == KIND_SENTINEL)
+		FOR_EACH_NODE(n, c->model, d->id)
+			servers -= n->is_sentinel;
+	return servers > d->group_count ? servers : d->group_count;
+}
+
 static void add_deployment(struct fleet *f, const struct view_context *c, const struct deployment *d)
 {
 	struct master_names names = master_names_of(c->model, d);
@@ -190,7 +201,7 @@ static void add_deployment(struct fleet *f, const struct view_context *c, const 
 
 	master_names_free(&names);
 	row.value = f->table.view.is_sorted ? order_value_of_all(f, c, d) : larger(row.value, 0);
-	f->steady_rows += is_steady + d->group_count;
+	f->steady_rows += is_steady + server_rows(c, d);
 	widen_to(&f->table.badge_width, settings.label ? settings.label : "", settings.read_only ? 2 + !!settings.label : 0);
 	if (is_steady || d->kind == KIND_CLUSTER)
 		widen_to(&f->table.group_width, row.name, 0);
@@ -258,7 +269,6 @@ static void add_row(struct topology *t, const struct view_context *c, const stru
 	row->group_id = g ? g->id : 0;
 	row->name = from->name;
 	row->is_folded = true;
-	list_add(&t->view.list, row->id);
 	if (from->health == HEALTH_CRITICAL && !t->view.is_sorted && (int)t->count <= t->height / 2)
 		t->view.list.pinned = t->count;
 	if (!g) {
@@ -281,15 +291,32 @@ static void add_sorted_rows(struct fleet *f, const struct view_context *c)
 		entries[i] = (struct order_entry){.value = row->value, .name = row->name, .item = row, .place = place};
 	}
 	table_order_sort(&f->table, entries, f->candidate_count);
-	list_begin(&f->table.view.list);
 	for (size_t i = 0; i < f->candidate_count; i++) {
 		const struct candidate *row = entries[i].item;
 
 		if (!row->is_optional || spare-- > 0)
 			add_row(&f->table, c, row);
 	}
-	list_end(&f->table.view.list);
 	free(entries);
+}
+
+static void add_replicas(struct topology *t, const struct view_context *c)
+{
+	size_t spare = (size_t)max_int(t->height - (int)t->count, 0);
+
+	t->replica_rows = 0;
+	t->fits_all_servers = spare > 0 && replica_rows_wanted(t, c) <= spare;
+	if (spare > t->word_rows)
+		replica_rows_add(t, c, spare - t->word_rows);
+}
+
+/* If a selected replica has no row, the cursor goes to its master, not to another deployment. */
+static void select_wanted_replica(struct view *v, const struct view_context *c)
+{
+	const struct selection *wanted = &topology_of(v)->wanted;
+
+	if (wanted->node_id != 0 && wanted->node_id != v->list.selected_id)
+		view_select(v, c, wanted);
 }
 
 static void fleet_rebuild(struct view *v, const struct view_context *c)
@@ -297,7 +324,7 @@ static void fleet_rebuild(struct view *v, const struct view_context *c)
 	struct fleet *f = fleet_of(v);
 	struct topology *t = &f->table;
 
-	if (v->list.chosen) /* the selected shard keeps its row */
+	if (v->list.chosen && t->wanted.node_id == 0) /* the selected shard keeps its row */
 		topology_selection(v, &t->wanted);
 	topology_clear(t);
 	t->traffic_scale = TRAFFIC_SCALE_MIN;
@@ -310,13 +337,17 @@ static void fleet_rebuild(struct view *v, const struct view_context *c)
 		add_deployment(f, c, d);
 	t->traffic_scale = totals_round_scale(t->traffic_scale);
 	add_sorted_rows(f, c);
-	t->wanted = (struct selection){0};
+	add_replicas(t, c);
+	topology_list_rows(t);
+	select_wanted_replica(v, c);
+	if (t->height > 0 || t->wanted.node_id == 0) /* replicas get their rows in the first frame */
+		t->wanted = (struct selection){0};
 	v->stale = false;
 }
 
 /* --- the view ------------------------------------------------------------------------------ */
 
-/* The log has what the masters and some rows of words leave, whatever their health. */
+/* The log has what the servers and some rows of words leave, whatever their health. */
 static int log_height(const struct fleet *f, int height)
 {
 	int rows = (int)min_i64((int64_t)f->steady_rows, height);

@@ -73,6 +73,8 @@ static void move_below_master(struct topology *t, size_t first, const struct gro
 
 	while (t->rows[at].id != (ID_GROUP | g->id))
 		at++;
+	for (size_t i = first; i < t->count; i++)
+		t->rows[i].deployment_id = t->rows[at].deployment_id;
 	t->rows[at++].lists_replicas = true;
 	memcpy(moved, &t->rows[first], count * size);
 	memmove(&t->rows[at + count], &t->rows[at], (first - at) * size);

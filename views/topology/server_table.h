@@ -58,6 +58,8 @@ const char *server_table_role(const struct server_table *s, const struct topo_ro
 /* Returns the part of a row's line p that its words may use. */
 struct pane server_table_words(const struct server_table *s, const struct topo_row *row,
 			       const struct pane *p);
+/* Returns the part that has the rates; it is empty if the rows are sorted by one. */
+struct pane server_table_rates(const struct server_table *s, const struct pane *p);
 void server_table_draw_figures(const struct server_table *s, const struct view_context *c,
 			       const struct topo_row *row, const struct pane *p);
 
@@ -65,6 +67,8 @@ void server_table_draw_figures(const struct server_table *s, const struct view_c
 
 /* Draws the words of a server or a master, as far as no row below has them. */
 void table_words_draw(const struct topo_row *row, const struct pane *room);
+/* True if a master's row would show no clause of its fault in that room, and has no row below. */
+bool table_words_lose_fault(const struct topo_row *row, int room);
 /* Draws the rest, for a row whose own line has `used` columns for words. */
 void table_words_draw_rest(const struct topo_row *row, int used, const struct pane *room);
 /* Adds rows for words that do not fit, the most urgent first. False if the pane lacks room. */

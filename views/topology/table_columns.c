@@ -11,6 +11,9 @@
 #define BESIDE_NAME   43 /* columns for role, state, lag and bar; longer names are cut */
 #define BESIDE_MASTER 41 /* for a master's replicas, failover, lag, traffic and memory */
 #define FIGURES       43 /* from a server's lag in bytes to its memory */
+#define RATES_WIDTH   20 /* CPU, errors and evictions */
+#define BESIDE_RATES  76 /* for a server's role, state, lag, bar, traffic, rates and memory */
+#define NAME_KEPT     35 /* as at 80 columns; a longer name is cut for the rates */
 #define STATE_WIDTH   16 /* "no reply for 4 s" */
 #define NAME_LEAST    10
 #define WIDE_COLUMNS  100
@@ -56,10 +59,15 @@ static const struct table_column all_columns[TABLE_PARTS] = {
 
 /* --- layout ----------------------------------------------------------------------------------- */
 
+static bool has_rates(const struct server_table *s)
+{
+	return s->width >= TABLE_RATES_FROM;
+}
+
 /* Words need the room of a narrow table more. A wide one drops the lag in bytes first. */
 static void size_rates(struct server_table *s)
 {
-	if (s->width < TABLE_RATES_FROM) {
+	if (!has_rates(s)) {
 		for (enum table_part part = PART_CPU; part <= PART_EVICTIONS; part++)
 			s->columns[part].min_width = 0;
 		return;
@@ -75,6 +83,12 @@ static void size_for_servers(struct server_table *s)
 	int lag = all_columns[PART_DELAY].min_width + 1;
 
 	s->indent = t->lettered ? 2 : 0;
+	if (has_rates(s) && !t->more.are_alone) {
+		int room = width - BESIDE_RATES - s->indent;
+
+		name = min_int(name, max_int(room, NAME_KEPT));
+		words = min_int(words, STATE_WIDTH + max_int(room - name, 0));
+	}
 	s->role_x = s->indent + name + (width < 60 ? 1 : 2);
 	s->state_x = s->role_x + max_int(ROLE_WIDTH, t->role_width);
 	int left = width - s->state_x - FIGURES;
@@ -90,12 +104,24 @@ static void size_for_servers(struct server_table *s)
 	    max_int(min_int(s->state_x + words, width - 1 - lag) - s->role_x, 1);
 }
 
+static int room_for_names(const struct server_table *s, int badge)
+{
+	return s->width - BESIDE_MASTER - (has_rates(s) ? RATES_WIDTH : 0) - badge - (badge > 0);
+}
+
+/* What the names leave of their room. */
+static int room_for_words(const struct server_table *s)
+{
+	return room_for_names(s, s->columns[PART_BADGE].min_width) -
+	       s->columns[PART_NAME].min_width - s->columns[PART_SERVER].min_width - 2;
+}
+
 /* The names of a master and of its server share what the other columns leave. */
 static void size_for_masters(struct server_table *s)
 {
 	const struct topology *t = s->topology;
 	int badge = min_int(t->badge_width, s->width < 60 ? 2 : s->width / 10);
-	int room = max_int(s->width - BESIDE_MASTER - badge - (badge > 0), 2 * NAME_LEAST + 4);
+	int room = max_int(room_for_names(s, badge), 2 * NAME_LEAST + 4);
 	int server = max_int(t->server_width, text_width(all_columns[PART_SERVER].title));
 	int name = min_int(max_int(t->group_width + 3, 8), max_int(room - server, room / 2));
 
@@ -110,17 +136,23 @@ static void size_for_masters(struct server_table *s)
 	s->columns[PART_TRAFFIC].max_width = 8;
 	s->columns[PART_WORDS].min_width =
 	    s->width < WIDE_COLUMNS ? 1 : min_int(s->width / 5, (s->width - 80) / 2);
+	if (has_rates(s))
+		s->columns[PART_WORDS].min_width =
+		    clamp(room_for_words(s), 1, s->columns[PART_WORDS].min_width);
 }
 
+/* A replica's fault gets its room before the graph of the traffic does. */
 static void size_for_fleet(struct server_table *s)
 {
 	static const enum table_part absent[] = {PART_WORDS, PART_BYTES, PART_BAR, PART_UPTIME};
+	int fault = s->topology->server_width + text_width(" down 10 s");
+	int words = max_int(fault, min_int(s->width / 4, (s->width - 85) / 2));
 
 	for (size_t i = 0; i < sizeof(absent) / sizeof(absent[0]); i++)
 		s->columns[absent[i]].min_width = 0;
 	s->columns[PART_METER].rank = all_columns[PART_BYTES].rank;
 	s->columns[PART_LAST_WORDS].min_width =
-	    s->width < WIDE_COLUMNS ? 0 : min_int(s->width / 4, (s->width - 85) / 2);
+	    s->width < WIDE_COLUMNS ? 0 : clamp(room_for_words(s) - 1, 0, words);
 }
 
 /* Returns the part that draws a column of lag, or else PART_NAME. */
@@ -205,7 +237,7 @@ void server_table_lay_out(struct server_table *s, const struct topology *t,
 		if (s->columns[i].sort == (int)t->order + 1)
 			s->table.sorted = &s->columns[i];
 	table_layout(&s->table, &(struct list){0}, 1, width);
-	if (t->form == FORM_FOLDED && !t->is_fleet)
+	if (t->form == FORM_FOLDED)
 		align_servers(s);
 	s->totals =
 	    t->is_fleet ? (struct totals){.traffic_scale = t->traffic_scale} : totals_now(c);
@@ -252,6 +284,16 @@ struct pane server_table_words(const struct server_table *s, const struct topo_r
 		if (table->width[part] > 0 && has_figure(row, part))
 			end = table->x[part] - 1;
 	return pane_sub(p, 0, x, 1, end - x);
+}
+
+struct pane server_table_rates(const struct server_table *s, const struct pane *p)
+{
+	const struct table *table = &s->table;
+	int x = table->x[PART_CPU], end = table->x[PART_EVICTIONS] + table->width[PART_EVICTIONS];
+	bool is_sorted = table->sorted && table->sorted >= &s->columns[PART_CPU] &&
+			 table->sorted <= &s->columns[PART_EVICTIONS];
+
+	return pane_sub(p, 0, x, 1, table->width[PART_EVICTIONS] > 0 && !is_sorted ? end - x : 0);
 }
 
 /* --- figures ---------------------------------------------------------------------------------- */

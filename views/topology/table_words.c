@@ -123,6 +123,12 @@ void table_words_draw(const struct topo_row *row, const struct pane *room)
 		pane_text(room, 0, x > 0 ? x + GAP : 0, -1, STYLE_STRONG, NEW_MASTER);
 }
 
+bool table_words_lose_fault(const struct topo_row *row, int room)
+{
+	return row->is_folded && !row->continues && row->health >= HEALTH_WARNING &&
+	       text_width(row->state) > room && text_clause(row->state, room) == 0;
+}
+
 void table_words_draw_rest(const struct topo_row *row, int used, const struct pane *room)
 {
 	struct topo_row rest = *row;

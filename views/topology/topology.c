@@ -500,6 +500,8 @@ static void wanted_rows_add(struct topology *t, const struct view_context *c, co
 	fitting_rows_add(t, c, d);
 	if (t->wanted.node_id == 0 || t->open_id == fold_id || has_row(t, t->wanted.node_id))
 		return;
+	if (t->wanted.group_id != 0 && t->fits_all_servers && t->word_rows == 0)
+		return; /* it is a master, whose replicas are listed already */
 	t->open_id = fold_id;
 	fitting_rows_add(t, c, d);
 }

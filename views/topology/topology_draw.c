@@ -41,14 +41,18 @@ static int draw_letter(const struct pane *p, int y, int x, const struct topo_row
 	return row->owner == NONE ? x : pane_text(p, y, x, 1, owner_style(row->rank), letter) + 1;
 }
 
+/* A fault that has no other room takes the place of the rates. */
 static void draw_words_and_figures(const struct server_table *s, const struct view_context *c, const struct topo_row *row,
 				   const struct pane *p)
 {
-	const struct pane words = server_table_words(s, row, p);
+	const struct pane words = server_table_words(s, row, p), rates = server_table_rates(s, p);
+	bool covers_rates = rates.width > words.width && table_words_lose_fault(row, words.width);
 
-	if (!s->topology->more.hide_words)
-		table_words_draw(row, &words);
 	server_table_draw_figures(s, c, row, p);
+	if (covers_rates)
+		pane_fill(&rates, STYLE_TEXT);
+	if (!s->topology->more.hide_words)
+		table_words_draw(row, covers_rates ? &rates : &words);
 }
 
 static void draw_node(const struct server_table *s, const struct view_context *c, const struct topo_row *row, const struct pane *p)

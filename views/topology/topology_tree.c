@@ -157,7 +157,7 @@ static size_t members_of(struct topology *t, const struct view_context *c, const
 		out[count++] = n;
 	if (t->view.is_sorted)
 		sort_members(t, c, out, count);
-	else if (worst_first)
+	if (worst_first)
 		health_order_members(c, out, count);
 	return count;
 }

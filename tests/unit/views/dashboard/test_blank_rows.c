@@ -5,6 +5,7 @@
 #include "config.h"
 
 #include "base/text.h"
+#include "tests/unit/helpers/named_hosts.h"
 #include "tests/unit/helpers/worlds.h"
 
 #define ROWS_MAX    60
@@ -278,7 +279,6 @@ static void judge_log(const struct cells *f, const struct world *w)
 	REQUIRE(f, rows_with(f, log, "+switch-master") == (int)events_of(w, EVENT_SWITCH_MASTER));
 }
 
-/* The last failover may take columns from the log. Nothing else moves. */
 static void judge_places(const struct cells *f, struct box places[static 3], enum fault fault)
 {
 	static const char *const titles[] = {"Topology", "Slots", "Events"};
@@ -292,7 +292,7 @@ static void judge_places(const struct cells *f, struct box places[static 3], enu
 			continue;
 		REQUIRE(f, b->y == places[i].y && b->x == places[i].x);
 		REQUIRE(f, b->height == places[i].height);
-		REQUIRE(f, b->width == places[i].width || box_of(f, "Last failover"));
+		REQUIRE(f, b->width == places[i].width);
 	}
 }
 
@@ -371,11 +371,10 @@ static void the_dashboard_hides_nothing_beside_blank_rows(void **state)
 static void judge_fleet(const struct cells *f, const struct world *w)
 {
 	const struct box *table = box_of(f, "Fleet");
-	const struct deployment *d = only_deployment(w);
 
 	judge_log(f, w);
-	for (size_t i = 0; i < d->group_count; i++)
-		if (!shows_port(f, table, master_port(w, d->groups[i])))
+	FOR_EACH_NODE(n, w->m, only_deployment(w)->id)
+		if (!n->is_sentinel && !shows_port(f, table, n->addr.port))
 			REQUIRE(f, blank_rows(f, table) == 0 &&
 				       box_of(f, "Events")->height == LOG_ROWS);
 }
@@ -422,7 +421,7 @@ static void judge_screens(const struct shape *s, const struct view_ops *ops,
 	world_end(&w);
 }
 
-static void the_fleet_hides_no_master_beside_blank_rows(void **state)
+static void the_fleet_hides_no_server_beside_blank_rows(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < COUNT(shapes); i++)
@@ -475,14 +474,134 @@ static void a_selected_replica_keeps_its_row_when_another_needs_it(void **state)
 	world_end(&w);
 }
 
+static char *draw_again(struct view *v, struct world *w, int height, int width)
+{
+	const struct view_context c = context(w);
+
+	v->stale = true;
+	return draw_view(v, &c, height, width, true);
+}
+
+static void the_fleet_selects_the_master_of_a_replica_without_a_row(void **state)
+{
+	struct world w = world_of(&(struct shape){6, 2, 3});
+	const struct view_context c = context(&w);
+	const struct node *replica = model_node(w.m, id_at(&w, port_of(3, 2)));
+	struct view *v = view_new(&fleet_view);
+	struct selection s = {.group_id = replica->group_id, .node_id = replica->id};
+
+	(void)state;
+	v->ops->reveal(v, &s);
+	view_rebuild(v, &c);
+	free(draw_again(v, &w, 40, 100));
+	v->ops->selection(v, &s);
+	assert_int_equal(s.node_id, replica->id);
+	assert_int_equal(s.deployment_id, replica->deployment_id);
+	free(draw_again(v, &w, 14, 100));
+	v->ops->selection(v, &s);
+	assert_int_equal(s.node_id, 0);
+	assert_int_equal(s.group_id, replica->group_id);
+	view_free(v);
+	world_end(&w);
+}
+
+static void a_sorted_table_lists_replicas_in_trouble_first(void **state)
+{
+	struct world w = world_of(&(struct shape){6, 2, 3});
+	struct view *v = view_new(&topology_view);
+
+	(void)state;
+	link_refused(&w, port_of(4, 2));
+	assert_true(v->ops->sort(v, "errors"));
+	char *text = draw_again(v, &w, 10, 120);
+
+	assert_has(text, "10402");
+	assert_has(text, "err/sv");
+	free(text);
+	view_free(v);
+	world_end(&w);
+}
+
+static void selecting_a_master_unfolds_nothing_if_all_servers_are_listed(void **state)
+{
+	struct world w = world_of(&(struct shape){3, 2, 3});
+	const struct node *master = model_node(w.m, id_at(&w, port_of(1, 0)));
+	struct view *v = view_new(&topology_view);
+	char *before = draw_again(v, &w, 15, 120);
+
+	(void)state;
+	v->ops->reveal(v, &(struct selection){.group_id = master->group_id, .node_id = master->id});
+	char *after = draw_again(v, &w, 15, 120);
+
+	assert_string_equal(before, after);
+	free(before);
+	free(after);
+	view_free(v);
+	world_end(&w);
+}
+
+static void a_crowded_table_names_each_fault(void **state)
+{
+	static const struct view_ops *const views[] = {&fleet_view, &topology_view};
+	const struct shape shape = {14, 2, 3};
+	struct world w = world_of(&shape);
+
+	(void)state;
+	for (int g = 0; g < shape.masters; g++)
+		link_refused(&w, port_of(g, 2));
+	w.now += 25000;
+	for (size_t i = 0; i < COUNT(views); i++)
+		for (int width = 100; width <= 130; width += 5) {
+			struct view *v = view_new(views[i]);
+			char *text = draw_again(v, &w, 13, width);
+
+			assert_has(text, "10602 down");
+			free(text);
+			view_free(v);
+		}
+	world_end(&w);
+}
+
+static void long_names_leave_room_for_the_rates(void **state)
+{
+	static const struct view_ops *const views[] = {&fleet_view, &topology_view};
+	const struct host_set hosts = {{"10.0.0.1", "10.0.0.2", "10.0.0.3"}};
+	struct world w = world_on_hosts(&hosts);
+	char name[64];
+
+	(void)state;
+	for (int i = 0; i < 3; i++) {
+		text_format(name, sizeof(name), "payments-production-sessions-cache-redis-node-%d",
+			    i);
+		apply_local_facts(&w, ASK_HOST_NAME, id_of(&w, hosts.names[i], 6379),
+				  (union local_facts){.host_name = name});
+	}
+	for (size_t i = 0; i < COUNT(views); i++) {
+		struct view *v = view_new(views[i]);
+		char *text = draw_again(v, &w, 30, 120);
+
+		assert_has(text, "evict/s");
+		assert_has(text, "node-0");
+		assert_has(text, "node-2");
+		free(text);
+		view_free(v);
+	}
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_dashboard_hides_nothing_beside_blank_rows),
-	    cmocka_unit_test(the_fleet_hides_no_master_beside_blank_rows),
+	    cmocka_unit_test(the_fleet_hides_no_server_beside_blank_rows),
 	    cmocka_unit_test(the_lag_screen_hides_no_replica_beside_blank_rows),
 	    cmocka_unit_test(the_cursor_passes_listed_replicas_without_moving_a_row),
 	    cmocka_unit_test(a_selected_replica_keeps_its_row_when_another_needs_it),
+	    cmocka_unit_test(the_fleet_selects_the_master_of_a_replica_without_a_row),
+	    cmocka_unit_test(a_sorted_table_lists_replicas_in_trouble_first),
+	    cmocka_unit_test(selecting_a_master_unfolds_nothing_if_all_servers_are_listed),
+	    cmocka_unit_test(a_crowded_table_names_each_fault),
+	    cmocka_unit_test(long_names_leave_room_for_the_rates),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");

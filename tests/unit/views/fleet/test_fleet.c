@@ -123,6 +123,8 @@ static void test_worst_first(void **state)
 	/* A dead master has no figures, so its words have their room. */
 	text = draw_view(v, &c, 24, 80, false);
 	assert_has(line_with(text, "✖ 10.1.2.1:6379"), "down 11 s");
+	v->ops->act(v, &c, CMD_DOWN); /* its replica */
+	assert_int_equal(selected_in(v), deployment_of(&w, 1));
 	v->ops->act(v, &c, CMD_DOWN);
 	assert_int_equal(selected_in(v), deployment_of(&w, 2));
 	free(text);
@@ -214,7 +216,8 @@ static void test_settings_are_marked(void **state)
 	}
 	view_set_filter(v, "read-only");
 	v->ops->rebuild(v, &c);
-	assert_int_equal(v->list.count, 1);
+	assert_int_equal(v->list.count, 2); /* the master and its replica */
+	assert_int_equal(row_at(v, 1), guarded);
 	view_free(v);
 	model_free(w.m);
 }
