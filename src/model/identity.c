@@ -268,7 +268,7 @@ static bool join_by_names(struct model *m, struct node *n)
 void node_join_twin(struct model *m, struct node *n)
 {
 	char text[ENDPOINT_TEXT_BYTES];
-	if (join_by_names(m, n))
+	if (m->rules >= RULES_2_1 && join_by_names(m, n))
 		return;
 	if (!is_unidentified(m, n))
 		return;

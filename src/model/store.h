@@ -52,7 +52,7 @@ struct model *store_new(size_t event_capacity, const struct store_listener *list
 void store_free(struct model *m);
 
 /* Entries of a recording name nodes by id, so a replay must add, merge and remove nodes as the recording release did. */
-enum model_rules { RULES_1_4, RULES_1_5, RULES_1_6, RULES_1_7, RULES_1_8, RULES_CURRENT = RULES_1_8 };
+enum model_rules { RULES_1_4, RULES_1_5, RULES_1_6, RULES_1_7, RULES_1_8, RULES_2_1, RULES_CURRENT = RULES_2_1 };
 
 struct model {
 	const struct store_listener *listener;

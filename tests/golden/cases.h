@@ -336,6 +336,7 @@ static const struct golden_case golden_cases[] = {
 	{ "dead-sentinel-quorum-80", "pages/dead-sentinel", NULL, 0, 28000, 80, 24, COLOUR, "6", 0 },
 	{ "reattached-80", "pages/reattached", "+slave", 1, 1000, 80, 24, COLOUR, "", 0 },
 	{ "named-lag-120", "hosts/named", "+failover-end", 1, 5000, 120, 35, COLOUR, "3", 0 },
+	{ "alias-hour-120", "hosts/alias", NULL, 0, 63000, 120, 35, COLOUR, "T", 0 },
 	{ "named-down-80", "hosts/named", "+odown", 1, 10, 80, 24, COLOUR, "", 0 },
 	{ "named-dialog-80", "hosts/named", NULL, 0, 5000, 80, 24, COLOUR, "", SHEET },
 	{ "ipv6-lag-80", "hosts/ipv6", NULL, 0, 10000, 80, 24, COLOUR, "", 0 },

@@ -739,8 +739,8 @@ make_hosts() {
 	mount --bind "$WORK/hosts/file" /etc/hosts || bail "the hosts file is replaced"
 }
 
-# host_fails NAME: a replica lags, then the master and its Sentinel are killed.
-host_fails() {
+# A server and a Sentinel on each host.
+start_on_hosts() {
 	local n follows=()
 	make_hosts
 	for n in 0 1 2; do
@@ -753,6 +753,11 @@ host_fails() {
 			"sentinel monitor mymaster ${NAMES[0]} 6379 2" "sentinel down-after-milliseconds mymaster 5000"
 	done
 	for n in 0 1 2; do wait_for 60 "the Sentinels meet" host_says 'OK 3' $n 26379 sentinel ckquorum mymaster; done
+}
+
+# host_fails NAME: a replica lags, then the master and its Sentinel are killed.
+host_fails() {
+	start_on_hosts
 	start_recording "$1" "[${NAMES[1]}]:26379"
 	await_well "$1"
 	at_host 0 6379 -r 120 -i 0.1 set session "$(printf %012000d 0)" >/dev/null &
@@ -778,6 +783,18 @@ hosts_named() {
 	IPS=(10.77.11.104 10.77.12.217 10.77.13.35)
 	NAMES=("${IPS[@]}")
 	host_fails hosts/named
+}
+
+# The sample of format 13: a Sentinel that is down is a target by its short name. The second key frame has peaks.
+hosts_alias() {
+	local HOST_NAMES=("redis-1.example.com redis-1" "redis-2.example.com redis-2" "redis-3.example.com redis-3")
+	IPS=(10.77.11.104 10.77.12.217 10.77.13.35)
+	NAMES=(redis-{1,2,3}.example.com)
+	start_on_hosts
+	kill_node 0-26379
+	start_recording hosts/alias --interval 2 redis-{1,2,3}:26379
+	let_pass 65
+	end_recording hosts/alias
 }
 
 hosts_ipv6() {
@@ -817,7 +834,7 @@ for name; do
 		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint | operator | outage | discarded | retired | stray | unread)
 		"${name//-/_}"
 		;;
-	hosts/kubernetes | hosts/named | hosts/ipv4 | hosts/ipv6) "${name/\//_}" ;;
+	hosts/kubernetes | hosts/named | hosts/alias | hosts/ipv4 | hosts/ipv6) "${name/\//_}" ;;
 	*) bail "there is no recording $name" ;;
 	esac
 done

@@ -1,6 +1,5 @@
 #include "io/recording/recording_entry.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -256,17 +255,6 @@ static void put_local(enum question q, union local_facts facts, struct buf *out)
 			varint_put_signed(out, *local_number(&facts, f));
 }
 
-/* The format has no value for a lack of descriptors. The system's error text shows that cause. */
-static enum link_cause stored_cause(enum link_cause cause)
-{
-	return cause == LINK_CAUSE_DESCRIPTORS ? LINK_CAUSE_OTHER : cause;
-}
-
-static bool lacked_descriptors(const char *reason)
-{
-	return reason && (strstr(reason, strerror(EMFILE)) || strstr(reason, strerror(ENFILE)));
-}
-
 static void put_facts(const struct observation *obs, struct buf *out)
 {
 	varint_put(out, obs->answer);
@@ -276,7 +264,7 @@ static void put_facts(const struct observation *obs, struct buf *out)
 		put_target(obs->u.target, out);
 	} else if (obs->question == ASK_LINK) {
 		varint_put(out, obs->u.link->state);
-		varint_put(out, obs->u.link->events | obs->u.link->open << 1 | stored_cause(obs->u.link->cause) << 2);
+		varint_put(out, obs->u.link->events | obs->u.link->open << 1 | obs->u.link->cause << 2);
 	} else if (obs->question == ASK_ACTION) {
 		put_action(obs->u.action, out);
 	} else if (obs->question == ASK_PROBE) {
@@ -516,8 +504,6 @@ static bool get_link(struct entry_reader *r, struct span *in, struct observation
 	r->link.cause = (enum link_cause)(flags >> 2);
 	if (r->link.cause == LINK_CAUSE_NONE)
 		r->link.cause = legacy_link_cause(r->link.state, obs->text);
-	if (r->link.cause == LINK_CAUSE_OTHER && lacked_descriptors(obs->text))
-		r->link.cause = LINK_CAUSE_DESCRIPTORS;
 	obs->u.link = &r->link;
 	return true;
 }

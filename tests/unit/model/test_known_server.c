@@ -250,6 +250,19 @@ static void a_dead_target_is_the_member_with_its_address(void **state)
 	}
 }
 
+/* Its later entries name both nodes. */
+static void a_recording_of_2_0_keeps_both_names(void **state)
+{
+	struct world w = sentinel_with_two_names();
+
+	(void)state;
+	w.m->rules = RULES_1_8;
+	fail_at(&w, "db1", "10.0.0.1");
+	fail_at(&w, "db1.example.org", "10.0.0.1");
+	assert_ptr_not_equal(find_at(&w, "db1", 26379), find_at(&w, "db1.example.org", 26379));
+	world_end(&w);
+}
+
 static void a_shared_proxy_joins_no_servers(void **state)
 {
 	struct world w = sentinel_with_two_names();
@@ -290,6 +303,7 @@ int main(void)
 	    cmocka_unit_test(an_outdated_address_is_no_second_master),
 	    cmocka_unit_test(a_master_that_its_sentinel_has_reached_is_one),
 	    cmocka_unit_test(a_dead_target_is_the_member_with_its_address),
+	    cmocka_unit_test(a_recording_of_2_0_keeps_both_names),
 	    cmocka_unit_test(a_shared_proxy_joins_no_servers),
 	    cmocka_unit_test(a_target_is_in_the_zone_of_its_announced_name),
 	};

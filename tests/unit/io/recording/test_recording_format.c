@@ -202,7 +202,7 @@ static void samples(void **state)
 {
 	static const char *const names[] = {"sentinel-crash.rec", "migration.rec", "kept.rec", "endpoint.rec", "operator.rec",
 					    "outage.rec", "discarded.rec", "limited.rec", "retired.rec", "hosts/named.rec", "stray.rec",
-					    "unread.rec"};
+					    "unread.rec", "hosts/alias.rec"};
 	const char *srcdir = getenv("REDOUBT_SRCDIR");
 
 	(void)state;
@@ -257,6 +257,7 @@ static void causes_of_links(void **state)
 	(void)state;
 	assert_int_equal(read_back(LINK_CAUSE_OTHER, "certificate refused"), LINK_CAUSE_OTHER);
 	assert_int_equal(read_back(LINK_CAUSE_REFUSED, "nobody there"), LINK_CAUSE_REFUSED);
+	assert_int_equal(read_back(LINK_CAUSE_DESCRIPTORS, "no room"), LINK_CAUSE_DESCRIPTORS);
 	assert_int_equal(read_back(LINK_CAUSE_NONE, "Connection refused"), LINK_CAUSE_REFUSED);
 }
 
