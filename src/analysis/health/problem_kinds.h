@@ -43,8 +43,8 @@
 	"[answers at {real address}, but ]announces {wrong address}, [{taken}|where it is not "    \
 	"reachable]"
 #define CORRECT_ANNOUNCED                                                                          \
-	"correct {announce setting}[{in full}[ on {real address}][, or make {free address} "       \
-	"reachable]]"
+	"correct {announce setting}[ on {real address}][{in full}, or make {free address} "        \
+	"reachable]"
 #define LIMIT_BUS "set cluster-link-sendbuf-limit"
 
 /* --- redoubt itself seems to be cut off: model/contact.h --- */
@@ -267,8 +267,8 @@ NODE_CRITICAL(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true,
 	      .words = "[" ANNOUNCES_ELSEWHERE
 		       "|runs, but is not reachable at the address that it announces]: "
 		       "clients are sent there[; {todo}]",
-	      .brief = "announces [{wrong address}|an unreachable address]",
-	      .todo = CORRECT_ANNOUNCED, .remedies = {REMEDY_CONFIG_FILE})
+	      .brief = "announces [{taken}|an unreachable address]", .todo = CORRECT_ANNOUNCED,
+	      .remedies = {REMEDY_CONFIG_FILE})
 NODE_WARNING(
     ANNOUNCES_OLD, .name = "announces-old-address", .is_logged = true, .affects_clients = true,
     .words =
@@ -602,7 +602,7 @@ NODE_WARNING(
     HIDDEN, .name = "hidden", .is_logged = true,
     .words = "[" ANNOUNCES_ELSEWHERE "|not reachable at this address, which {several} replicas "
 	     "announce|{sign of life}, but is not reachable at this address][: {todo}]",
-    .brief = "[announces {wrong address}|is not reachable at its address]",
+    .brief = "[announces {taken}|is not reachable at its address]",
     .todo =
 	"[give the {several} replicas their own replica-announce-ip and -port|" CORRECT_ANNOUNCED
 	"]",
