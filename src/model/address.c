@@ -235,6 +235,7 @@ bool address_needs_probe(const struct model *m, const struct node *n)
 			       announced_difference_of(m, n) == ANNOUNCED_OTHER_PORT;
 
 	return announces_other_host(m, n) || sets_other_port ||
+	       announced_replica_needs_probe(m, n) ||
 	       (address_has_moved(m, n) && endpoint_is_set(&n->member->own_addr));
 }
 

@@ -8,7 +8,7 @@
 
 #include "model/model.h"
 
-/* Marks a test connection (connect_probe.h) to the address that a cluster node calls its own. */
+/* Marks a test connection (connect_probe.h) to the address that a server calls its own. */
 #define PROBE_ANNOUNCED "announced"
 /* Marks an ASK_RESOLVED for the host name that a target announces, instead of the one that is dialled. */
 #define RESOLVED_ANNOUNCED "announced"

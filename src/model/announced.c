@@ -135,3 +135,16 @@ enum server_config announced_setting_of(const struct model *m, const struct node
 		return n->member ? CONFIG_CLUSTER_ANNOUNCE_PORT : CONFIG_REPLICA_ANNOUNCE_PORT;
 	return n->member ? CONFIG_CLUSTER_ANNOUNCE_IP : CONFIG_REPLICA_ANNOUNCE_IP;
 }
+
+bool announced_replica_needs_probe(const struct model *m, const struct node *n)
+{
+	if (model_deployment(m, n->deployment_id)->kind != KIND_REPLICATION ||
+	    (n->config[CONFIG_REPLICA_ANNOUNCE_IP] <= 0 &&
+	     n->config[CONFIG_REPLICA_ANNOUNCE_PORT] <= 0))
+		return false;
+	enum server_config setting = announced_setting_of(m, n);
+	const struct node *master = model_node(m, n->upstream_id);
+
+	return setting != CONFIG_COUNT && n->config[setting] > 0 && master &&
+	       (!endpoint_is_set(&master->dial) || address_is_dialled_directly(master));
+}

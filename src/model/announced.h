@@ -20,5 +20,10 @@ enum announced_difference announced_difference_of(const struct model *m, const s
 const struct node *announced_address_owner(const struct model *m, const struct node *n);
 /* Returns the setting of data node n that would cause its difference; CONFIG_COUNT if it has none. */
 enum server_config announced_setting_of(const struct model *m, const struct node *n);
+/*
+ * No peer dials a standalone replica, so only a test connection tells its wrong announcement from
+ * NAT. True if n needs one, and redoubt is in its master's network.
+ */
+bool announced_replica_needs_probe(const struct model *m, const struct node *n);
 
 #endif

@@ -49,6 +49,9 @@ void apply_connect_probe(struct model *m, const struct observation *obs, struct 
 		if (n->member) {
 			n->member->own_addr_works = obs->answer == ANSWER_OK;
 			n->member->own_addr_fails = obs->answer != ANSWER_OK;
+		} else {
+			n->announced_works = obs->answer == ANSWER_OK;
+			n->announced_fails = obs->answer != ANSWER_OK;
 		}
 		m->changed |= TOPIC_HEALTH;
 		return;

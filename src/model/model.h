@@ -397,6 +397,7 @@ struct node {
 	size_t culprit_count;
 	int64_t culprits_ms;          /* when CLIENT LIST was searched for them */
 	struct knocks knocks;
+	bool announced_fails, announced_works; /* a standalone replica's test connection: announced.h */
 	struct node_denials denials;
 	struct node_surges surges;
 	struct node_pressure pressure;

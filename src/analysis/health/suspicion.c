@@ -205,11 +205,18 @@ static int64_t disagreement(const struct model *m, const struct node *n)
 	return a.dissenting > 0 ? FEW_POLLS_MS : 0;
 }
 
+static bool awaits_address_probe(const struct model *m, const struct node *n)
+{
+	bool works = n->member ? n->member->own_addr_works : n->announced_works;
+
+	return address_needs_probe(m, n) && (!works || address_has_moved(m, n));
+}
+
 static int64_t cluster_node(const struct model *m, const struct node *n)
 {
 	if (n->member && n->member->open_count > 0 && n->info.errors_tryagain > 0)
 		return SUSPICION_MAX_MS;
-	if (address_needs_probe(m, n))
+	if (awaits_address_probe(m, n))
 		return FEW_POLLS_MS;
 	return n->info.errors_moved >= ERRORS_MANY &&
 		       n->info.errors_moved > n->info.connections_received

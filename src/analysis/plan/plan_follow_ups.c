@@ -43,6 +43,9 @@ static void move_spare_replica(struct chain c)
 	if (c.g->member_count != 1 || wants_none || !shard_lacks_replica(m, c.g) ||
 	    !spare_replica_find(m, c.g, &spare) || slots_are_migrating(m, c.p->d))
 		return;
+	/* The replica would dial the wrong address. */
+	if (c.p->has_kind[PROBLEM_ANNOUNCES_WRONG])
+		return;
 	/* A replica without a link may just have been moved. */
 	if (spare.master && !server_is_linked(spare.node))
 		return;

@@ -61,6 +61,9 @@ static void read_edge(void *owner, const struct reach_edge *e)
 			server->reply_ms = reply_ms;
 		return;
 	}
+	/* A master lists its replica at another port than cluster-announce-port. The bus decides. */
+	if (e->source == REACH_ACK && e->to->member && node_is_out_of_reach(e->to))
+		return;
 	server->is_awaited = true;
 	server->is_lost |= e->state == REACH_LOST;
 	server->has_unlinked_replica |= e->state == REACH_BROKEN && e->source == REACH_UPSTREAM;

@@ -281,7 +281,7 @@ void reach_edges_to(const struct model *m, const struct node *n, reach_visit *vi
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	const struct visitor v = {m,     n,    visit,
-				  owner, true, d && node_announces_wrong_address(m, n)};
+				  owner, true, d && node_is_listed_at_wrong_address(m, n)};
 
 	if (!d)
 		return;

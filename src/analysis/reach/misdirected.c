@@ -55,10 +55,13 @@ static int64_t longest_node_timeout_ms(const struct model *m, const struct node 
 	return longest_ms > 0 ? longest_ms : LONG_NODE_TIMEOUT_MS;
 }
 
-/* A node flags a peer only if that has sent it nothing at all (cluster.c:clusterCron). */
+/*
+ * A node flags a peer only if that has sent it nothing at all (cluster.c:clusterCron). Only a pong
+ * clears the flag, so a single node may keep one after a pause between two pings.
+ */
 static bool still_pings(const struct model *m, const struct node *n)
 {
-	int64_t waited_ms = n->said_down ? 0 : unflagged_wait_ms(m, n);
+	int64_t waited_ms = n->member->fail_since_ms != 0 ? 0 : unflagged_wait_ms(m, n);
 
 	return waited_ms > OVERDUE_MS && waited_ms - SLACK_MS > longest_node_timeout_ms(m, n);
 }
@@ -136,15 +139,6 @@ static bool cluster_node_announces_wrong(const struct model *m, const struct nod
 	       unflagged_wait_ms(m, n) > OVERDUE_MS && reaches_all_peers(m, n);
 }
 
-/* No peer dials a standalone replica. redoubt can tell only from within its network. */
-static bool is_unreachable_from_inside(const struct model *m, const struct node *n)
-{
-	const struct node *master = model_node(m, n->upstream_id);
-
-	return model_deployment(m, n->deployment_id)->kind == KIND_REPLICATION &&
-	       (!endpoint_is_set(&master->dial) || address_is_dialled_directly(master));
-}
-
 bool node_announces_wrong_address(const struct model *m, const struct node *n)
 {
 	if (announced_difference_of(m, n) == ANNOUNCED_SAME)
@@ -157,7 +151,7 @@ bool node_announces_wrong_address(const struct model *m, const struct node *n)
 		return true;
 	if (n->member)
 		return cluster_node_announces_wrong(m, n, is_set);
-	return (is_set && is_unreachable_from_inside(m, n)) ||
+	return (n->announced_fails && announced_replica_needs_probe(m, n)) ||
 	       ((is_set || n->config_refused != ERROR_NONE) && sentinels_miss_replica(m, n));
 }
 
@@ -180,6 +174,15 @@ bool node_is_only_heard(const struct model *m, const struct node *n)
 	if (n->is_sentinel)
 		return peers_get_only_hellos(m, n);
 	return still_acknowledges(m, n) || (n->member && still_pings(m, n));
+}
+
+bool node_is_listed_at_wrong_address(const struct model *m, const struct node *n)
+{
+	/* A Sentinel learns a replica's run id from its first reply. */
+	bool has_never_replied = !n->is_sentinel && !n->member && !n->run_id[0];
+
+	return node_announces_wrong_address(m, n) ||
+	       (has_never_replied && node_is_only_heard(m, n));
 }
 
 bool replica_dials_former_address(const struct model *m, const struct node *replica,

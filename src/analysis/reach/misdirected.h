@@ -14,6 +14,8 @@ bool node_announces_wrong_address(const struct model *m, const struct node *n);
  * a Sentinel's hello messages, or a cluster node's pings.
  */
 bool node_is_only_heard(const struct model *m, const struct node *n);
+/* True if n announces a wrong address, or is a replica that is heard, but has never been reached. */
+bool node_is_listed_at_wrong_address(const struct model *m, const struct node *n);
 /* True if the replica has no link, because it dials an address that its master has left. */
 bool replica_dials_former_address(const struct model *m, const struct node *replica,
 				  const struct node *master);

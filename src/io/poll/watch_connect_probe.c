@@ -5,6 +5,7 @@
 #include "model/connect_probe.h"
 #include "io/net/address_map.h"
 #include "model/address.h"
+#include "model/announced.h"
 
 #define MAX_NODES 100
 /* Delays before the next test connection. */
@@ -68,7 +69,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 static struct endpoint announced_address(const struct watch *w, const struct node *n)
 {
 	const struct deployment *d = model_deployment(w->config.model, n->deployment_id);
-	struct endpoint addr = n->member->own_addr;
+	struct endpoint addr = *announced_address_of(w->config.model, n);
 
 	if (d->profile < w->config.profile_count && w->config.profiles[d->profile].map)
 		address_map_apply(w->config.profiles[d->profile].map, &addr);

@@ -720,6 +720,8 @@ static const struct state_field fields_node[] = {
 	TIME(node, culprits_ms),
 	OPTIONAL(node, clients, clients),
 	RECORD(node, knocks, knocks),
+	BOOL(node, announced_fails),
+	BOOL(node, announced_works),
 	RECORD(node, denials, node_denials),
 	RECORD(node, surges, node_surges),
 	RECORD(node, pressure, node_pressure),

@@ -5,7 +5,11 @@
 #include "analysis/health/liveness.h"
 #include "analysis/plan/plan_text.h"
 #include "analysis/reach/cause.h"
+#include "analysis/reach/edges.h"
 #include "analysis/reach/misdirected.h"
+#include "model/address.h"
+#include "model/announced.h"
+#include "model/store.h"
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/told.h"
 
@@ -103,21 +107,85 @@ static void replica_announces_its_neighbour(void **state)
 	world_end(&w);
 }
 
+static void finish_probe(struct world *w, uint32_t id, enum answer answer)
+{
+	struct observation o = observe(w, ASK_KNOCK, id);
+
+	o.arg = PROBE_ANNOUNCED;
+	o.answer = answer;
+	apply(w, &o);
+}
+
+static void published_port_of_a_standalone_replica_is_no_fault(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21009, 5000));
+	link_up(&w, 21009);
+	info_replica_as(&w, id_at(&w, 21009), "standalone", 21002, HOST, 21001, 5000, INFO_LINKED);
+	uint32_t id = id_at(&w, 21009);
+
+	endpoint_set(&node_get(w.m, id)->dial, HOST, strlen(HOST), 21002);
+	w.now += 1000;
+	info_master(&w, 21001, 5000, LISTED(0, 21009, 5000));
+	apply_config_reply(&w, 21009, "replica-announce-port", "21009");
+	assert_true(address_needs_probe(w.m, model_node(w.m, id)));
+	assert_false(has_problem(&w, PROBLEM_HIDDEN));
+	finish_probe(&w, id, ANSWER_LOST);
+	assert_true(has_problem(&w, PROBLEM_HIDDEN));
+	finish_probe(&w, id, ANSWER_OK);
+	assert_false(has_problem(&w, PROBLEM_HIDDEN));
+	world_end(&w);
+}
+
+static void count_misdirected(void *owner, const struct reach_edge *e)
+{
+	*(int *)owner += e->source == REACH_SENTINEL && e->is_misdirected;
+}
+
+static void replica_that_nobody_has_reached_is_no_fault_of_the_network(void **state)
+{
+	struct world w = sentinel_world();
+	int of_unreached = 0, of_lost = 0;
+
+	(void)state;
+	link_lost(&w, 21002);
+	replicas(&w, 26001, 21002, SFLAG_S_DOWN, 21009, SFLAG_S_DOWN);
+	link_refused(&w, 21009);
+	w.now += 5000;
+	replicas(&w, 26001, 21002, SFLAG_S_DOWN, 21009, SFLAG_S_DOWN);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) LISTED(1, 21009, 5000));
+	reach_edges_to(w.m, node_at(&w, 21009), count_misdirected, &of_unreached);
+	reach_edges_to(w.m, node_at(&w, 21002), count_misdirected, &of_lost);
+	assert_int_equal(of_unreached, 1);
+	assert_int_equal(of_lost, 0);
+	world_end(&w);
+}
+
 /* --- clusters --------------------------------------------------------------------------------- */
 
 /* The reply of a node that lists the third master at `host`, and has waited that long for its pong. */
-static void report(struct world *w, int port, const char *host, int64_t waited_ms)
+static void report_flags(struct world *w, int port, const char *host, int64_t waited_ms,
+			 const char *flags)
 {
 	char text[600];
 
 	snprintf(text, sizeof(text),
 		 CID1 " " HOST ":7001@17001 %smaster - 0 %lld 1 connected 0-5460\n" CID2 " " HOST
-		      ":7002@17002 master - 0 %lld 2 connected 5461-10922\n" CID3
-		      " %s:7003@17003 %smaster - %lld 0 3 %sconnected 10923-16383\n",
-		 port == 7001 ? "myself," : "", SERVER_MS, SERVER_MS, host,
-		 port == 7003 ? "myself," : "", waited_ms > 0 ? SERVER_MS - waited_ms : 0,
-		 waited_ms > 0 ? "dis" : "");
+		      ":7002@17002 %smaster - 0 %lld 2 connected 5461-10922\n" CID3
+		      " %s:7003@17003 %smaster%s - %lld 0 3 %sconnected 10923-16383\n",
+		 port == 7001 ? "myself," : "", SERVER_MS, port == 7002 ? "myself," : "", SERVER_MS,
+		 host, port == 7003 ? "myself," : "", flags,
+		 waited_ms > 0 ? SERVER_MS - waited_ms : 0, waited_ms > 0 ? "dis" : "");
 	cluster_nodes(w, port, text);
+}
+
+static void report(struct world *w, int port, const char *host, int64_t waited_ms)
+{
+	report_flags(w, port, host, waited_ms, "");
 }
 
 static void master_announces_an_unreachable_host(void **state)
@@ -137,6 +205,101 @@ static void master_announces_an_unreachable_host(void **state)
 	world_end(&w);
 }
 
+static void redirections_to_a_borrowed_address_blame_no_client(void **state)
+{
+	struct world w = cluster_world();
+	struct node *n = node_get(w.m, id_at(&w, 7003));
+
+	(void)state;
+	report(&w, 7003, HOST, 0);
+	n->member->own_addr = node_at(&w, 7002)->addr;
+	n->config[CONFIG_CLUSTER_ANNOUNCE_PORT] = 7002;
+	for (int second = 1; second <= 12; second++) {
+		tick(&w, 1000);
+		infof(&w, id_at(&w, 7002),
+		      INFO_HEAD "total_connections_received:5\r\n# Replication\r\nrole:master\r\n"
+				"# Errorstats\r\nerrorstat_MOVED:count=%d\r\n",
+		      "cluster", 7002, second * 500);
+	}
+	assert_true(has_problem(&w, PROBLEM_ANNOUNCES_WRONG));
+	assert_false(has_problem(&w, PROBLEM_WRONG_SHARD));
+	n->member->own_addr = n->addr;
+	assert_true(has_problem(&w, PROBLEM_WRONG_SHARD));
+	world_end(&w);
+}
+
+static void address_belongs_to_the_node_that_answers_there(void **state)
+{
+	struct world w = cluster_world();
+	struct node *n = node_get(w.m, id_at(&w, 7003)), *owner = node_get(w.m, id_at(&w, 7002));
+
+	(void)state;
+	report(&w, 7003, HOST, 0);
+	n->dial = at_host(HOST, 7009);
+	assert_null(announced_address_owner(w.m, n));
+	owner->dial = n->addr;
+	assert_ptr_equal(announced_address_owner(w.m, n), owner);
+	world_end(&w);
+}
+
+static void report_replica_at_7009(struct world *w, const char *pings_and_link)
+{
+	char text[600];
+
+	snprintf(text, sizeof(text),
+		 LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-16383")
+		     LINE_SLAVE(CID5, 7005, "", "", CID1, 1) CID4 " " HOST ":7009@17004 slave%s\n",
+		 pings_and_link);
+	cluster_nodes(w, 7001, text);
+}
+
+static void replica_on_the_bus_needs_no_start(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 7001);
+	link_up(&w, 7001);
+	for (int second = 0; second < 4; second++) {
+		infof(&w, id_at(&w, 7001),
+		      INFO_HEAD "server_time_usec:%lld\r\nuptime_in_seconds:900\r\n"
+				"# Replication\r\nrole:master\r\n" LISTED(0, 7004, 100),
+		      "cluster", 7001, (SERVER_MS + (3 + second) * 1000LL) * 1000);
+		report_replica_at_7009(&w, " " CID1 " 0 1700000000000 1 connected");
+		link_up(&w, 7005);
+		info_replica_as(&w, id_at(&w, 7005), "cluster", 7005, HOST, 7001, 100, INFO_LINKED);
+		link_refused(&w, 7009);
+		tick(&w, 1000);
+	}
+	assert_false(node_is_down(w.m, node_at(&w, 7009)));
+	assert_lacks(printed_plan(&w), "start");
+	report_replica_at_7009(&w, ",fail " CID1 " 1700000000000 1700000000000 1 disconnected");
+	assert_true(node_is_down(w.m, node_at(&w, 7009)));
+	assert_has(printed_plan(&w), "start");
+	world_end(&w);
+}
+
+static void no_replica_moves_to_a_wrong_address(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	cluster_nodes(&w, 7006,
+		      LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460")
+			  LINE_SLAVE(CID6, 7006, "myself,", "", CID1, 1));
+	info_replica_as(&w, id_at(&w, 7006), "cluster", 7006, HOST, 7001, 100, INFO_LINKED);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100,
+		       LISTED(0, 7004, 100) LISTED(1, 7006, 100));
+	tick(&w, 1000);
+	assert_has(printed_plan(&w), "a replica of");
+	report(&w, 7003, WRONG, 0);
+	apply_config_reply(&w, 7003, "cluster-announce-ip", WRONG);
+	report(&w, 7001, WRONG, 8000);
+	assert_true(has_problem(&w, PROBLEM_ANNOUNCES_WRONG));
+	assert_lacks(printed_plan(&w), "a replica of");
+	world_end(&w);
+}
+
 static void unflagged_master_is_not_down(void **state)
 {
 	struct world w = cluster_world();
@@ -152,6 +315,11 @@ static void unflagged_master_is_not_down(void **state)
 	assert_true(node_is_running(w.m, node_at(&w, 7003)));
 	assert_true(has_problem(&w, PROBLEM_ANNOUNCES_WRONG));
 	assert_lacks(printed_plan(&w), "wait");
+	report_flags(&w, 7002, HOST, 18000, ",fail?");
+	assert_true(node_is_running(w.m, node_at(&w, 7003)));
+	assert_lacks(printed_plan(&w), "wait");
+	report_flags(&w, 7002, HOST, 18000, ",fail");
+	assert_true(node_is_down(w.m, node_at(&w, 7003)));
 	world_end(&w);
 }
 
@@ -184,6 +352,12 @@ int main(void)
 	    cmocka_unit_test(replica_that_acknowledges_is_not_down),
 	    cmocka_unit_test(sentinel_that_sends_hellos_is_not_down),
 	    cmocka_unit_test(replica_announces_its_neighbour),
+	    cmocka_unit_test(published_port_of_a_standalone_replica_is_no_fault),
+	    cmocka_unit_test(replica_that_nobody_has_reached_is_no_fault_of_the_network),
+	    cmocka_unit_test(redirections_to_a_borrowed_address_blame_no_client),
+	    cmocka_unit_test(address_belongs_to_the_node_that_answers_there),
+	    cmocka_unit_test(replica_on_the_bus_needs_no_start),
+	    cmocka_unit_test(no_replica_moves_to_a_wrong_address),
 	    cmocka_unit_test(master_announces_an_unreachable_host),
 	    cmocka_unit_test(unflagged_master_is_not_down),
 	    cmocka_unit_test(replica_dials_the_former_address),
