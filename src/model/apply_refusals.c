@@ -22,7 +22,7 @@ void denials_answer(struct node *n, const struct observation *obs)
 	bool refused = obs->answer == ANSWER_REFUSED;
 	n->denials.own += refused && is_counted(obs->error);
 	n->pressure.own_errors += refused && n->is_sentinel;
-	n->rates.own_errors += refused;
+	n->rates.own_errors += refused + obs->action_errors;
 	n->denials.own_forbidden += refused && obs->error == ERROR_NOPERM;
 	n->denials.own_forbidden_ever += refused && obs->error == ERROR_NOPERM &&
 					 n->denials.own_forbidden_ever < MAX_OPTIONAL_COMMANDS;

@@ -200,6 +200,7 @@ struct observation {
 	uint64_t digest;
 	bool again;
 	bool follows_brief;          /* ASK_INFO, live: the previous one of this node was brief */
+	uint16_t action_errors;      /* live: the node's error replies to actions and their probes since its last reply */
 	const struct reply *raw;     /* as it came, for the recorder: what parse_reply was given */
 	union {                      /* by question; borrowed for the call */
 		const struct target_facts *target;

@@ -240,6 +240,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 
 	(void)l;
 	if (q == ASK_ACTION) {
+		e->action_errors += reply && reply->type == REPLY_ERROR;
 		if (!watch_take_clients(w, tag, reply, failure))
 			take_action_reply(w, tag, reply, failure);
 		return;
@@ -278,8 +279,11 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		node_warm_parts(w->config.model, model_node(w->config.model, e->id));
 	if (q == ASK_INFO && !watch_accept_info(e, &obs))
 		return;
-	if (reply)
+	if (reply) {
 		before_apply(e, &obs);
+		obs.action_errors = e->action_errors;
+		e->action_errors = 0;
+	}
 	watch_note_group_answer(e, q, tag, obs.answer);
 	topics = watch_give(w, &obs);
 	if (obs.question == ASK_INFO)

@@ -47,6 +47,7 @@ struct entry { /* a node that is watched */
 	bool poll_deferred;      /* a replica whose poll waits for replica_timer */
 	unsigned generation;     /* of the last reconcile that met it */
 	uint64_t asked, done;    /* bits by question, since the link came up */
+	uint16_t action_errors;  /* for the next observation */
 	bool accepts_sections, was_brief; /* watch_brief.c */
 	int64_t full_until_ms;   /* no brief INFO before this time */
 	struct request_budget budget;

@@ -109,13 +109,36 @@ bool command_is_monitoring(const char *name)
 	return is_one_of(name, own);
 }
 
+/* True for the commands that a dialog sends with invalid arguments, to learn its permissions. */
+static bool is_probed(const char *name)
+{
+	static const char *const probed[] = {"BGSAVE",
+					     "CLIENT KILL",
+					     "CLIENT PAUSE",
+					     "CLUSTER ADDSLOTS",
+					     "CLUSTER ADDSLOTSRANGE",
+					     "CLUSTER FAILOVER",
+					     "CLUSTER FORGET",
+					     "CLUSTER MEET",
+					     "CLUSTER REPLICATE",
+					     "CLUSTER SETSLOT",
+					     "CONFIG SET",
+					     "FAILOVER",
+					     "REPLCONF",
+					     "REPLICAOF",
+					     NULL};
+
+	return is_one_of(name, probed);
+}
+
 /*
  * True if the command's errors since the last reply may be redoubt's own. A login is not among
  * them, because redoubt's connection is older than that reply.
  */
 static bool may_have_own_errors(const struct load *l, const char *name)
 {
-	return l->was_refused && command_is_monitoring(name) && strcmp(name, "AUTH") != 0;
+	return l->was_refused && (command_is_monitoring(name) || is_probed(name)) &&
+	       strcmp(name, "AUTH") != 0;
 }
 
 static bool has_errors(const struct command_stat *c)
@@ -143,7 +166,11 @@ static struct command_stat delta_of(const struct load *l, const struct command_s
 	} else if (!l->commands_whole && now->us < LOAD_COMMAND_LEAST_US) {
 		delta.calls = 0;
 	}
-	if (has_errors(&delta) && (!has_baseline || may_have_own_errors(l, now->name)))
+	bool is_own = has_errors(&delta) && may_have_own_errors(l, now->name);
+
+	if (is_own)
+		delta.calls -= delta.failed;
+	if (is_own || !has_baseline)
 		delta.refused = delta.failed = 0;
 	delta.calls = load_clamp(delta.calls);
 	delta.us = delta.calls > 0 ? load_clamp(delta.us) : 0;

@@ -197,7 +197,7 @@ void load_observe_reply(const struct model *m, const struct observation *obs, st
 	had_timed_out = obs->sent_ms < l->timeout_ms;
 	if (obs->question == ASK_INFO && !had_timed_out)
 		l->timeouts = 0;
-	l->was_refused |= obs->answer == ANSWER_REFUSED;
+	l->was_refused |= obs->answer == ANSWER_REFUSED || obs->action_errors > 0;
 	if (obs->question == ASK_COMMANDS) {
 		l->polled_ms = now_ms;
 		l->commands_due = false;

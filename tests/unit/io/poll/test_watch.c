@@ -32,7 +32,7 @@ struct fleet {
 	struct watch *watch;
 	unsigned asked[ASK_COUNT];  /* observations by question */
 	bool hides_latency;         /* on a busy machine, late replies would cause further polls */
-	unsigned action_calls;
+	unsigned action_calls, action_errors;
 	enum answer action_answer;
 	enum server_error action_error;
 	uint32_t action_tag;
@@ -49,6 +49,7 @@ static unsigned on_observation(const struct observation *obs, void *owner)
 	if (f->hides_latency && seen.rtt_us > 1000)
 		seen.rtt_us = 1000;
 	f->asked[obs->question]++;
+	f->action_errors += obs->action_errors;
 	if (obs->question == ASK_ROLE && obs->answer == ANSWER_OK && obs->u.role->role == ROLE_MASTER)
 		f->promoted_by_role = obs->node_id;
 	if (obs->question == ASK_SENTINEL_REPLICAS && obs->answer == ANSWER_OK && obs->arg[0] == 'm') {
@@ -258,6 +259,7 @@ static void sentinel_set(void **state)
 	assert_int_equal(f.action_tag, 41);
 	assert_int_equal(f.action_answer, ANSWER_REFUSED);
 	assert_true(strncmp(f.action_text, "ERR No such master", 18) == 0);
+	RUN_UNTIL(&f, f.action_errors == 1);
 
 	/* A Sentinel refuses while its own data on the replica is too old or too new. */
 	for (unsigned tries = 0; f.action_answer != ANSWER_OK; tries++) {

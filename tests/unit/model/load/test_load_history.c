@@ -435,6 +435,45 @@ static void commands_with_errors_are_listed_without_redoubts_own(void **state)
 	world_end(&w);
 }
 
+static void reply_replicaof(struct world *w, int failed, uint16_t action_errors)
+{
+	struct observation o = observe(w, ASK_COMMANDS, id_at(w, MASTER));
+	struct commands_facts facts;
+	char text[200];
+
+	snprintf(text, sizeof(text),
+		 "cmdstat_replicaof:calls=%d,usec=%d,usec_per_call=1,rejected_calls=0,"
+		 "failed_calls=%d\r\n",
+		 failed, failed, failed);
+	command_stats_parse(&facts, text, strlen(text));
+	o.arg = COMMANDSTATS_KEEP_ALL;
+	o.u.commands = &facts;
+	o.action_errors = action_errors;
+	apply(w, &o);
+}
+
+static void a_dialogs_permission_probes_are_no_errors_of_clients(void **state)
+{
+	struct world w = listed_world();
+	struct command_table t;
+
+	(void)state;
+	reply_counters(&w, 10, 1000, 0, 0);
+	reply_replicaof(&w, 1, 0);
+	tick(&w, 1000);
+	reply_replicaof(&w, 4, 3);
+	reply_counters(&w, 20, 1000, 3, 0);
+	assert_rates(&w, 0, 0, 0);
+	slow_client_commands_of(node_at(&w, MASTER), w.now, &t);
+	assert_int_equal(t.count, 0);
+
+	tick(&w, 1000);
+	reply_replicaof(&w, 5, 0); /* this one is another client's */
+	slow_client_commands_of(node_at(&w, MASTER), w.now, &t);
+	assert_int_equal(t.count, 1);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -450,6 +489,7 @@ int main(void)
 	    cmocka_unit_test(shard_stall_is_compared_with_node_timeout),
 	    cmocka_unit_test(rates_leave_out_own_errors_and_survive_a_reset),
 	    cmocka_unit_test(commands_with_errors_are_listed_without_redoubts_own),
+	    cmocka_unit_test(a_dialogs_permission_probes_are_no_errors_of_clients),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
