@@ -186,24 +186,21 @@ struct layout {
 
 static void add_extras(const struct pane *in, const struct sheet *s, struct layout *l)
 {
-	static const unsigned extras[] = {SECTION_ADDRESSES, SECTION_COMMANDS, SECTION_DETAILS};
+	static const unsigned extras[] = {SECTION_COMMANDS, SECTION_DETAILS};
 	/* The lines of a blocked dialog are no longer updated, and could contradict its summary. */
 	bool on_request = s->is_check ||
 			  (s->summary.facts != SHOW_ALL_FACTS && (in->height < TALL_DIALOG || s->state == SHEET_BLOCKED));
 
-	/* Full addresses are shown unasked only where a short name could mean another server. */
-	size_t first = s->has_ambiguous_name ? 0 : 1;
-
-	for (size_t i = first; i < sizeof(extras) / sizeof(extras[0]) && !l->has_more; i++) {
+	for (size_t i = 0; i < sizeof(extras) / sizeof(extras[0]) && !l->has_more; i++) {
 		int rows = sheet_sections_height(in, s, extras[i]);
 
-		l->has_more = rows > 0 && (l->height + rows > in->height || (on_request && extras[i] != SECTION_ADDRESSES));
+		l->has_more = rows > 0 && (l->height + rows > in->height || on_request);
 		if (!l->has_more) {
 			l->extra |= extras[i];
 			l->height += rows;
 		}
 	}
-	l->has_more |= first > 0 && sheet_sections_height(in, s, SECTION_ADDRESSES) > 0;
+	l->has_more |= sheet_sections_height(in, s, SECTION_ADDRESSES) > 0;
 }
 
 /* in: the largest possible inside of the dialog. */
@@ -220,13 +217,12 @@ static struct layout layout_of(const struct pane *in, const struct sheet *s)
 	room = in->height - l.tail_rows - l.choice_rows;
 	l.body_rows = sheet_sections_height(in, s, l.body);
 	spaced = sheet_sections_height(in, s, l.body | SECTION_SPACING);
-	int addresses = s->shows_details || !s->has_ambiguous_name ? 0 : sheet_sections_height(in, s, SECTION_ADDRESSES);
 
 	if (l.body_rows > room) {
 		l.body |= SECTION_WORST_FIRST;
 		l.hidden = l.body_rows - room;
 		l.body_rows = room;
-	} else if (spaced + 1 + (l.choice_rows > 0) + addresses <= room) {
+	} else if (spaced + 1 + (l.choice_rows > 0) <= room) {
 		l.body |= SECTION_SPACING;
 		l.body_rows = spaced + 1;
 		l.choice_rows += l.choice_rows > 0;

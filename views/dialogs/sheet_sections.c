@@ -211,6 +211,8 @@ static enum sheet_section section_of(const struct sheet *s, const struct sheet_l
 
 	if (line->kind == SHEET_ADDRESS)
 		return SECTION_ADDRESSES;
+	if (line->kind == SHEET_IDENTITY)
+		return SECTION_FACTS;
 	if (line->kind == SHEET_COMMAND || line->kind == SHEET_EXTRA_COMMAND)
 		return SECTION_COMMANDS;
 	if (line->before || line->kind == SHEET_DETAIL || shown == SHOW_NO_FACTS)

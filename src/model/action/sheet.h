@@ -25,6 +25,7 @@ enum sheet_line_kind {
 	SHEET_COMMAND,       /* an entry in the complete list of commands */
 	SHEET_EXTRA_COMMAND, /* is sent before or after the dialog's command */
 	SHEET_ADDRESS,       /* the full address of a server that the summary names */
+	SHEET_IDENTITY,      /* the same, always shown: another deployment has that short name too */
 };
 
 enum sheet_line_look {
@@ -67,7 +68,6 @@ struct sheet {
 	bool own_words;           /* the outcome needs none before it */
 	bool lists_commands;      /* `command` is one of a sequence, and is never shown alone */
 	bool shows_details;       /* commands and details replace the summary */
-	bool has_ambiguous_name;  /* a server of another deployment has the same short name */
 	int64_t opened_ms;
 	struct sheet_summary summary;
 };

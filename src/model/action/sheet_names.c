@@ -33,12 +33,28 @@ struct naming {
 	struct short_names names;
 	struct string_map *listed;
 	enum { IN_HEADER, IN_SUMMARY, IN_DETAILS } place;
+	bool is_identified; /* an address is shown without Ctrl-O */
 };
 
 /* Short names are unique only within a deployment. */
-static bool is_shared(const struct model *m, const char *name, bool of_host)
+static bool is_shared(const struct naming *n, const char *name, bool of_host)
 {
+	const struct model *m = n->names.model;
+
 	return model_deployment_count(m) > 1 && !node_by_short_name(m, name, of_host);
+}
+
+/* One address settles which deployment a change concerns. */
+static bool needs_identity(const struct naming *n, const char *name, bool of_host)
+{
+	return !n->is_identified && !n->sheet->is_check && is_shared(n, name, of_host);
+}
+
+static void add_identity(struct naming *n, const char *name, const char *address)
+{
+	sheet_line_add(n->sheet, HEALTH_OK, "address", "%s is %s", name, address);
+	n->sheet->lines[n->sheet->line_count - 1].kind = SHEET_IDENTITY;
+	n->is_identified = true;
 }
 
 /* Hosts and socket paths stay, because they may be arguments. An address also stays in the header
@@ -59,11 +75,17 @@ static const char *name_and_list(void *owner, const char *address)
 	text_format(stem, sizeof(stem), "%.*s", (int)node_name_stem(name), name);
 	bool is_evident = text_contains(address, stem);
 	bool is_brief = is_evident && strlen(address) <= BRIEF_ADDRESS_BYTES;
-	bool is_ambiguous = n->place != IN_DETAILS && is_shared(n->names.model, name, false);
 
-	if ((is_ambiguous && is_brief && n->place == IN_HEADER) || s->line_count == SHEET_LINES_MAX)
+	if (s->line_count == SHEET_LINES_MAX)
 		return NULL;
-	s->has_ambiguous_name |= is_ambiguous;
+	if (is_brief && n->place == IN_HEADER && is_shared(n, name, false)) {
+		n->is_identified = true;
+		return NULL;
+	}
+	if (needs_identity(n, name, false)) {
+		add_identity(n, name, address);
+		return name;
+	}
 	if (is_brief || n->place == IN_DETAILS)
 		sheet_line_add(s, HEALTH_OK, "address", "%s is %s", name, address);
 	else
@@ -80,13 +102,15 @@ static const char *name_and_list_host(void *owner, const char *host)
 	const char *name = short_name_at(&n->names, host);
 	char address[ENDPOINT_TEXT_BYTES];
 
-	if (name && n->sheet->line_count < SHEET_LINES_MAX && strcmp(host, name) != 0 &&
-	    host_name_to_address(n->names.model, n->names.deployment_id, name, address) ==
-		address &&
-	    (*string_map_put(&n->listed, host))++ == 0) {
+	if (!name || n->sheet->line_count == SHEET_LINES_MAX || strcmp(host, name) == 0 ||
+	    (*string_map_put(&n->listed, host))++ > 0)
+		return name;
+	if (needs_identity(n, name, true)) {
+		add_identity(n, name, host);
+	} else if (host_name_to_address(n->names.model, n->names.deployment_id, name, address) ==
+		   address) {
 		sheet_line_add(n->sheet, HEALTH_OK, "", "%s is %s", name, host);
 		n->sheet->lines[n->sheet->line_count - 1].kind = SHEET_ADDRESS;
-		n->sheet->has_ambiguous_name |= is_shared(n->names.model, name, true);
 	}
 	return name;
 }

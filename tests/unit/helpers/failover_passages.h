@@ -165,7 +165,8 @@ static inline void note_whole_dialog(const struct rig_process *p, const struct a
 					    [SHEET_DETAIL] = "(detail) ",
 					    [SHEET_COMMAND] = "$ ",
 					    [SHEET_EXTRA_COMMAND] = "(extra) ",
-					    [SHEET_ADDRESS] = "(address) "};
+					    [SHEET_ADDRESS] = "(address) ",
+					    [SHEET_IDENTITY] = "(identity) "};
 	static const char *const marks[] = {[HEALTH_OK] = "",
 					    [HEALTH_UNKNOWN] = "? ",
 					    [HEALTH_WARNING] = "! ",

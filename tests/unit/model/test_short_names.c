@@ -233,14 +233,39 @@ static void dialog_keeps_an_address_whose_name_is_ambiguous(void **state)
 	s = dialog;
 	sheet_use_short_names(&s, w.m, deployment_id);
 	assert_string_equal(s.summary.from, "db1 (master)");
-	assert_false(s.has_ambiguous_name);
+	assert_int_equal(s.lines[0].kind, SHEET_ADDRESS);
 
 	name_host(&w, "10.9.0.1", "db1.test.example.com");
 	assert_string_equal(name_at(&w, "10.9.0.1", 6379), "db1");
 	s = dialog;
 	sheet_use_short_names(&s, w.m, deployment_id);
-	assert_true(s.has_ambiguous_name);
+	assert_int_equal(s.lines[0].kind, SHEET_IDENTITY);
 	assert_string_equal(s.lines[0].text, "db1 is 10.0.0.1:6379");
+	world_end(&w);
+}
+
+/* The same chart in two namespaces. A drain has the host in its title, and :set only lists servers. */
+static void dialog_tells_twin_deployments_apart(void **state)
+{
+	const struct host_set h = {
+	    {"db1.prod.example.com", "db2.prod.example.com", "db3.prod.example.com"}};
+	struct world w = world_on_hosts(&h);
+	uint32_t deployment_id = only_deployment(&w)->id;
+	static struct sheet s;
+
+	(void)state;
+	target_host(&w, "10.9.0.1", 6379);
+	name_host(&w, "10.9.0.1", "db1.test.example.com");
+	s = (struct sheet){.title = "Move all masters off db1.prod.example.com"};
+	sheet_use_short_names(&s, w.m, deployment_id);
+	assert_int_equal(s.lines[0].kind, SHEET_IDENTITY);
+	assert_string_equal(s.lines[0].text, "db1 is db1.prod.example.com");
+
+	s = (struct sheet){0};
+	sheet_line_add(&s, HEALTH_WARNING, "master", "db1.prod.example.com:6379 gets 1gb");
+	sheet_use_short_names(&s, w.m, deployment_id);
+	assert_int_equal(s.lines[1].kind, SHEET_IDENTITY);
+	assert_string_equal(s.lines[1].text, "db1 is db1.prod.example.com:6379");
 	world_end(&w);
 }
 
@@ -299,6 +324,7 @@ int main(void)
 	    cmocka_unit_test(names_that_spell_the_address_are_useless),
 	    cmocka_unit_test(host_names_replace_addresses),
 	    cmocka_unit_test(dialog_keeps_an_address_whose_name_is_ambiguous),
+	    cmocka_unit_test(dialog_tells_twin_deployments_apart),
 	    cmocka_unit_test(address_keeps_its_name_when_replicas_use_the_name),
 	    cmocka_unit_test(given_names_win_over_host_names),
 	};
