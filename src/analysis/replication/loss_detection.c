@@ -7,7 +7,8 @@
  * - a poll in the missing part had more changes or keys, and more is missing than was in flight;
  * - a restarted master lacks the last write, and had unsaved changes;
  * - there is no common replication id, and keys without a TTL are missing, unless clients were
- *   reducing the count or the server loaded more keys than its last snapshot had.
+ *   reducing the count, the server loaded more keys than its last snapshot had, or the old master
+ *   was a cluster node that had only loaded its file.
  *
  * It is unknown after a cutover to copied data, and for a change before the first poll. It is also
  * unknown if clients wrote just before a failover, if the master ran on out of redoubt's sight, or
@@ -180,6 +181,17 @@ static bool started_without_keys(const struct loss *l, const struct node *master
 		(missing > LAST_DELETIONS && (l->saved_keys < 0 || master->info.aof_enabled == 1)));
 }
 
+/*
+ * A restarted cluster node claims its former slots until it hears of its successor, which may still
+ * be loading. If it has had neither a replica nor a write, its file may be the older one.
+ */
+static bool may_have_been_outdated(const struct loss *l, const struct node *old)
+{
+	return old && old->member && strcmp(old->info.run_id, l->run_id) == 0 &&
+	       l->served.written_ms == 0 && old->info.sync_full == 0 &&
+	       old->info.sync_partial_ok == 0;
+}
+
 /* The restart lost no write, so the replicas are ahead of the loaded file only by heartbeats and expiry. */
 static void bound_last_writes(struct model *m, const struct group *g, const struct data_set *kept)
 {
@@ -276,7 +288,8 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 	    .may_be_copied = is_cutover(l, master, is_restart),
 	    .is_unsaved = is_restart && l->unsaved > 0,
 	    .is_saved = is_restart && l->unsaved == 0,
-	    .lacks_keys = started_without_keys(l, master, is_restart),
+	    .lacks_keys =
+		started_without_keys(l, master, is_restart) && !may_have_been_outdated(l, old),
 	    .is_unseen = may_have_unseen_writes(m, g, master, old)};
 	enum loss_verdict verdict = copy_verdict(&l->served, kept, e);
 

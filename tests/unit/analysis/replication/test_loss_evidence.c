@@ -333,6 +333,49 @@ static void a_resumed_cluster_master_is_not_backed_up_during_its_resync(void **s
 	buf_free(&plan);
 }
 
+static void report_loaded_master(struct world *w, int port, int keys, int syncs)
+{
+	infof(w, id_at(w, port),
+	      INFO_HEAD "aof_enabled:1\r\nrdb_last_load_keys_loaded:%d\r\nsync_full:%d\r\n"
+			"sync_partial_ok:0\r\nrole:master\r\nmaster_replid:%040d\r\n"
+			"master_repl_offset:0\r\n# Keyspace\r\ndb0:keys=%d,expires=0\r\n",
+	      "cluster", port, keys, syncs, port, keys);
+}
+
+/* After a power failure, 7001 loads first. 7002 had replaced it, and clients had deleted keys. */
+static void a_replaced_master_that_loads_first_proves_no_loss(void **state)
+{
+	(void)state;
+	for (int syncs = 0; syncs <= 1; syncs++) {
+		struct world w = world_new();
+
+		target(&w, 7001);
+		link_up(&w, 7001);
+		for (int poll = 0; poll < 10; poll++) {
+			tick(&w, 1000);
+			report_loaded_master(&w, 7001, 400, syncs);
+			cluster_nodes(&w, 7001,
+				      LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-16383")
+					  LINE_SLAVE(CID2, 7002, "", "", CID1, 1));
+		}
+		link_up(&w, 7002);
+		for (int poll = 0; poll < 3; poll++) {
+			tick(&w, 1000);
+			report_loaded_master(&w, 7002, 301, 0);
+			cluster_nodes(&w, 7002,
+				      LINE_SLAVE(CID1, 7001, "", "", CID2, 2)
+					  LINE_MASTER(CID2, 7002, "myself,", "", 2, " 0-16383"));
+			cluster_nodes(&w, 7001,
+				      LINE_SLAVE(CID1, 7001, "myself,", "", CID2, 2)
+					  LINE_MASTER(CID2, 7002, "", "", 2, " 0-16383"));
+		}
+		/* A master that has served a replica was not outdated. */
+		assert_int_equal(data_loss_verdict(w.m, group_of(&w, 7002), text),
+				 syncs ? VERDICT_LOST : VERDICT_NOT_KNOWN);
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -346,6 +389,7 @@ int main(void)
 	    cmocka_unit_test(a_former_master_is_told_from_a_restarted_replica),
 	    cmocka_unit_test(a_replica_that_is_moved_to_copied_data_proves_no_restart),
 	    cmocka_unit_test(writes_in_flight_at_a_cut_are_only_in_doubt),
+	    cmocka_unit_test(a_replaced_master_that_loads_first_proves_no_loss),
 	    cmocka_unit_test(a_resumed_cluster_master_is_not_backed_up_during_its_resync),
 	};
 
