@@ -178,7 +178,8 @@ bool replica_login_fails(const struct node *n, const struct node *master)
 	    n->info.master_link_down_s < 0 ? n->info.uptime_s : n->info.master_link_down_s;
 
 	errors = MAX(errors, 0) + MAX(f->errors_wrongpass, 0);
-	if (!node_refuses_logins(master) || errors == 0)
+	/* A master that loads refuses each PSYNC, so no resync accounts for the handshakes' NOAUTH. */
+	if (!node_refuses_logins(master) || errors == 0 || f->loading == 1)
 		return false;
 	if (n->info.sync_read_bytes > 0 ||
 	    (n->sync.tries != 0 && n->info_at_ms - n->sync.told_ms <= STILL_REFUSED_MS))

@@ -42,8 +42,10 @@ static void missing_masterauth_is_reported(void **state)
 	master_counts(&w, ERRORS("NOAUTH", "6"));
 	assert_finding(&w, "masterauth", "127.0.0.1:21001, which refuses logins");
 	assert_string_equal(find_finding(&w, "masterauth")->subject, "127.0.0.1:21002");
+	master_counts(&w, "loading:1\r\n" ERRORS("NOAUTH", "7"));
+	assert_no_finding(&w, "masterauth");
 	w.now += 20000;
-	master_counts(&w, ERRORS("NOAUTH", "6"));
+	master_counts(&w, ERRORS("NOAUTH", "7"));
 	assert_no_finding(&w, "masterauth");
 	master_counts(&w, ERRORS("WRONGPASS", "1"));
 	assert_finding(&w, "masterauth", "missing or wrong");
