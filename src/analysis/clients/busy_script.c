@@ -99,6 +99,18 @@ static void record_script_calls(const struct model *m, struct node *n,
 
 /* --- the running script ----------------------------------------------------------------------- */
 
+/* For a group's master, +writes-refused names the script. A failover may have come first. */
+static void log_replaced_master(struct model *m, const struct node *n)
+{
+	char script[NAME_BYTES + 16], detail[sizeof(script) + 16];
+
+	if (n->info.role != ROLE_MASTER || node_is_master_of(m, n, model_group(m, n->group_id)))
+		return;
+	script_text(n, script, sizeof(script));
+	text_format(detail, sizeof(detail), "busy with %s", script);
+	model_node_event(m, EVENT_STOOD_STILL, n, detail);
+}
+
 static void record_busy_error(struct model *m, struct node *n, const char *error_text)
 {
 	struct script *s = &clients_obtain(n)->script;
@@ -109,6 +121,7 @@ static void record_busy_error(struct model *m, struct node *n, const char *error
 	if (s->kind == kind)
 		return;
 	*s = (struct script){.kind = kind};
+	log_replaced_master(m, n);
 	m->changed |= TOPIC_HEALTH;
 }
 

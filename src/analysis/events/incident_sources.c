@@ -220,11 +220,11 @@ static bool is_in_outage(const struct incident_facts *all, int64_t at_ms)
 	return false;
 }
 
-/* True if +writes-refused says that the group's master was a replica at about that time. */
-static bool had_replica_as_master(const struct model *m, uint32_t group_id, int64_t at_ms)
+/* True if +writes-refused gives that reason for the group's master at about that time. */
+static bool was_refusing(const struct model *m, uint32_t group_id, enum denial why, int64_t at_ms)
 {
 	const struct event_log *log = model_events(m);
-	bool is_replica = false;
+	bool refuses = false;
 
 	for (size_t i = 0; i < event_log_count(log); i++) {
 		const struct event *e = event_log_at(log, i);
@@ -233,12 +233,12 @@ static bool had_replica_as_master(const struct model *m, uint32_t group_id, int6
 			break;
 		if (e->group_id != group_id)
 			continue;
-		if (e->kind == EVENT_WRITES_REFUSED && e->n[REFUSED_WHY] == DENIED_REPLICA)
-			is_replica = true;
+		if (e->kind == EVENT_WRITES_REFUSED && e->n[REFUSED_WHY] == why)
+			refuses = true;
 		else if (e->kind == EVENT_WRITES_REFUSED_OVER && e->mono_ms + REVISION_MS < at_ms)
-			is_replica = false;
+			refuses = false;
 	}
-	return is_replica;
+	return refuses;
 }
 
 /* Adds what the failover knows about its old master, unless that server's own fault says it. */
@@ -256,7 +256,9 @@ static void add_old_fate(const struct incident_scope *s, const struct server_fau
 
 	if (fault && (fault->stall || (is_plain && !f->busy_with[0])))
 		return;
-	if (fate == FATE_REPLICA && had_replica_as_master(s->m, f->group_id, fact.from_ms))
+	if (fate == FATE_REPLICA && was_refusing(s->m, f->group_id, DENIED_REPLICA, fact.from_ms))
+		return;
+	if (fate == FATE_REFUSED && was_refusing(s->m, f->group_id, DENIED_DISK, fact.from_ms))
 		return;
 	if (failover_busy_text(f, busy, sizeof(busy)))
 		incident_fact_add(out, fact, "%s: %s", f->old_master, busy);
@@ -601,7 +603,8 @@ static bool is_link_fault(const struct model *m, const struct server_faults *fau
 		    f->from_ms <= e->mono_ms && f->to_ms + RELINK_MS >= e->mono_ms)
 			return false;
 	}
-	return e->kind == EVENT_REPLICA_STUCK && !had_replica_as_master(m, e->group_id, e->mono_ms);
+	return e->kind == EVENT_REPLICA_STUCK &&
+	       !was_refusing(m, e->group_id, DENIED_REPLICA, e->mono_ms);
 }
 
 /* Servers reconnect one by one to a server that has returned, which looks like a blocked link. */

@@ -141,7 +141,8 @@ static bool names_stall(const struct event *e)
 static void read_stall(const struct fault_scan *s, const struct event *e)
 {
 	struct server_fault *f = latest_of(s, e);
-	int64_t stall_ms = e->kind == EVENT_STOOD_STILL ? e->n[STALL_LENGTH_MS] : BUSY_THRESHOLD_MS;
+	bool has_length = e->kind == EVENT_STOOD_STILL && e->n[STALL_LENGTH_MS] != 0;
+	int64_t stall_ms = has_length ? e->n[STALL_LENGTH_MS] : BUSY_THRESHOLD_MS;
 
 	if (!f || !f->is_silent || f->began_in_gap || f->stall || f->outcome == OUTCOME_RESTARTED)
 		return;

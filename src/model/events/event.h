@@ -202,7 +202,7 @@ enum { LINK_IS_MINOR, LINK_SERVERS, LINK_IS_SETUP, LINK_SILENT_MS = LINK_IS_SETU
 #define LINK_NEVER_REPLIED 2
 /* +writes-refused: for how long writes had been refused already; the enum denial */
 enum { REFUSED_EARLIER_MS, REFUSED_WHY };
-/* +stood-still: its length */
+/* +stood-still: its length; 0 for a script that still runs */
 enum { STALL_LENGTH_MS };
 /* +action of a check: 1 if it has no result yet; the place of the result in the detail */
 enum { CHECK_IS_PENDING, CHECK_RESULT_AT, CHECK_RESULT_BYTES };

@@ -975,6 +975,64 @@ static void the_outage_of_a_removed_shard_is_not_the_clusters(void **state)
 	expect("**Outage:** one shard: writes refused", "**Outage:** writes");
 }
 
+static void sentinels_promote(struct world *w)
+{
+	message(w, 26001, "+sdown", ABOUT_MASTER);
+	message(w, 26001, "+odown", ABOUT_MASTER " #quorum 2/2");
+	message(w, 26001, "+try-failover", ABOUT_MASTER);
+	message(w, 26001, "+elected-leader", ABOUT_MASTER);
+	message(w, 26001, "+selected-slave", ABOUT_REPLICA);
+	message(w, 26001, "+promoted-slave", ABOUT_REPLICA);
+	info_master(w, NEW, 5000, "");
+	for (int port = 26001; port <= 26003; port++)
+		masters(w, port, NEW, 1, 0);
+}
+
+static void a_script_explains_a_failover_that_precedes_its_busy_replies(void **state)
+{
+	struct world w = sentinel_world();
+	struct observation o;
+
+	(void)state;
+	tick(&w, 20000);
+	info_master(&w, OLD, 5000, "");
+	w.now += 3000;
+	link_state(&w, id_at(&w, OLD), LINK_SILENT, "no reply");
+	w.now += 1000;
+	sentinels_promote(&w);
+	w.now += 1500;
+	link_up(&w, OLD);
+	o = observe(&w, ASK_INFO, id_at(&w, OLD));
+	o.answer = ANSWER_REFUSED;
+	o.error = ERROR_BUSY;
+	o.text = "BUSY Redis is busy running a script. You can only call SCRIPT KILL";
+	apply(&w, &o);
+	tick(&w, 5000);
+	write_page(&w);
+	expect("**Cause:** 21001 (master): busy with a script", "hung");
+}
+
+static void a_full_disk_leaves_no_guess_at_a_password(void **state)
+{
+	struct world w = sentinel_world();
+	struct observation o;
+
+	(void)state;
+	for (int second = 0; second < 5; second++) {
+		tick(&w, 1000);
+		info_master(&w, OLD, 5000, "rdb_last_bgsave_status:err\r\n");
+		o = observe(&w, ASK_PING, id_at(&w, OLD));
+		o.answer = ANSWER_REFUSED;
+		o.error = ERROR_MISCONF;
+		o.text = "MISCONF Redis is configured to save RDB snapshots";
+		apply(&w, &o);
+	}
+	sentinels_promote(&w);
+	failover_recent(w.m, 0)->old_refused = true;
+	write_page(&w);
+	expect("its last save to disk failed", "password");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -1014,6 +1072,8 @@ int main(void)
 	    cmocka_unit_test(a_command_explains_only_a_silence_of_its_length),
 	    cmocka_unit_test(a_script_explains_the_silence_before_its_busy_replies),
 	    cmocka_unit_test(a_replica_as_master_is_an_outage),
+	    cmocka_unit_test(a_full_disk_leaves_no_guess_at_a_password),
+	    cmocka_unit_test(a_script_explains_a_failover_that_precedes_its_busy_replies),
 	    cmocka_unit_test(a_long_series_of_promotions_has_a_total),
 	    cmocka_unit_test(nobody_is_blamed_for_a_closed_connection),
 	    cmocka_unit_test(reconnections_are_no_blocked_link),
