@@ -51,6 +51,10 @@ static void read_sentinel_entry(struct peer_report *report, const struct reach_e
 
 	if (f->last_ok_ping_reply_ms > PING_FRESH_MS + e->to->is_hidden * REPORT_AFTER_MS)
 		return;
+	/* That reply may be the last one before the hang. */
+	if (node_hangs(e->to) && e->to->link.last_reply_ms != 0 &&
+	    e->since_ms < e->to->link.lost_ms)
+		return;
 	mark_up(report);
 	report->answers_sentinel |= is_current(e->to, e->since_ms);
 	if (f->info_refresh_ms <= 0 || e->at_ms - f->info_refresh_ms < report->info_ms)

@@ -352,6 +352,23 @@ static void relayed_info_tells_a_resync_from_a_broken_link(void **state)
 	}
 }
 
+static void a_reply_from_before_a_hang_is_no_sign_of_life(void **state)
+{
+	struct sentinel_instance master = instance("mymaster", 21001, SFLAG_MASTER);
+	struct world w = sentinel_world();
+
+	(void)state;
+	w.now += 3000;
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply");
+	w.now += 1100;
+	for (int is_newer = 0; is_newer <= 1; is_newer++) {
+		master.last_ping_reply_ms = master.last_ok_ping_reply_ms = is_newer ? 500 : 2900;
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &master, 1);
+		assert_int_equal(peer_report_is_up(w.m, node_at(&w, 21001)), is_newer);
+	}
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -370,6 +387,7 @@ int main(void)
 	    cmocka_unit_test(reconnecting_sentinel_is_no_outage),
 	    cmocka_unit_test(ping_shows_a_load_without_info),
 	    cmocka_unit_test(requested_failover_does_not_make_the_master_down),
+	    cmocka_unit_test(a_reply_from_before_a_hang_is_no_sign_of_life),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
