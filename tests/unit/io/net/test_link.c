@@ -130,7 +130,7 @@ static void connected_but_silent(void **state)
 	RUN_UNTIL(&o, f.heard == 1);
 	be_impatient(&o);
 	RUN_UNTIL(&o, is_in(&o, LINK_SILENT));
-	assert_string_equal(o.reason, "connected, but no reply within 0.3 s");
+	assert_string_equal(o.reason, "connected but no reply within 0.3 s");
 	assert_int_equal(link_cause(o.link), LINK_CAUSE_OTHER);
 	assert_int_equal(times_in(&o, LINK_UP), 0);
 	/* It wakes up on the same connection. */
