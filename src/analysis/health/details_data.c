@@ -7,6 +7,7 @@
 #include "analysis/lost_writes/advice.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/state/group_state.h"
+#include "analysis/state/transition.h"
 #include "base/units.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/replication/full_resync.h"
@@ -161,6 +162,22 @@ static void loss_claim(const struct detail *d)
 	WRITE(d, "%s", is_proved ? "lost its data" : "may have lost data");
 }
 
+static void lost_data(const struct detail *d)
+{
+	const struct node *master = model_node(d->m, d->g->master_id);
+	char text[SENTENCE_BYTES];
+
+	if ((master && master->info.keys == 0) ||
+	    data_loss_verdict(d->m, d->g, text) == VERDICT_LOST)
+		WRITE(d, "the data");
+}
+
+static void failing_phase(const struct detail *d)
+{
+	if (server_phase_keeps_failing(d->m, d->n))
+		WRITE(d, "%s", full_resync_is_running(d->m, d->n) ? "resync" : "load");
+}
+
 static void kept_writes(const struct detail *d)
 {
 	const struct kept_writes *k = group_data_state(d->g).kept;
@@ -217,6 +234,8 @@ const struct placeholder data_placeholders[] = {
     {"loss", loss_text, GROUP},
     {"lost", loss_summary, GROUP},
     {"lost its data", loss_claim, GROUP},
+    {"lost data", lost_data, GROUP},
+    {"failing phase", failing_phase, NODE},
     {"kept writes", kept_writes, GROUP},
     {"kept advice", kept_advice, GROUP},
     {"bound", lag_bound, 0},

@@ -22,12 +22,11 @@
 
 /* --- restoring writes --- */
 
-FORM(STEP_RESCUE, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
-     .text = "promote {said} NOW: {it has|they have} the data",
+#define RESCUE "promote {said} NOW: [{it has|they have} {lost data}|{it|they} may have newer data]"
+FORM(STEP_RESCUE, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover", .text = RESCUE,
      .reason = "the master {lost its data}, and the next resync erases this copy",
      .provides = GATE_RESYNC)
-FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
-     .text = "promote {said} NOW: {it has|they have} the data",
+FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint", .text = RESCUE,
      .reason = "the master {lost its data}, and the Sentinels may choose another replica",
      .provides = GATE_RESYNC)
 FORM(STEP_CHECK_FORWARDS, PLAN_FIX, WHEN_REPORTED,
@@ -234,9 +233,10 @@ FORM(STEP_CHECK_TILT, PLAN_FIX, WHEN_REPORTED,
      .text = "do not count on the Sentinels: their TILT mode recurs",
      .reason = "each stall or jump of the clock suspends failovers for another 30 s")
 FORM(STEP_CHECK_STALLED, PLAN_FIX, WHEN_NOT_STOPPED,
-     .text = "do not count on {said}: {it makes|they make} no progress[{in full}; stop it, and "
-	     "promote {other}]",
-     .reason = "{its|their} load, resync or shutdown has stalled")
+     .text = "[read the log of {said}: {its|their} {failing phase} keeps failing|do not count on "
+	     "{said}: {it makes|they make} no progress][{in full}; stop it, and promote {other}]",
+     .reason = "[this {failing phase} is likely to fail like the earlier ones|{its|their} load, "
+	       "resync or shutdown has stalled]")
 FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_ELECTION,
      .text = "wait [{how long} ]for the failover of {said}",
      .reason = "{actor} should complete the failover[ within {time limit}]")
@@ -448,6 +448,7 @@ FORM(HOLD_UNDO, PLAN_START, WHEN_MEMBER, .is_hold = true, .text = "do not start 
 #undef CAN_RETURN
 #undef REALLY_OFF
 #undef SEE_LOG
+#undef RESCUE
 #undef ACCEPT
 #undef OR_INTENDED
 #undef SAVE_IN_LOG

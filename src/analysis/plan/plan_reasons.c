@@ -106,11 +106,12 @@ static bool repairs_cause(const struct planner *p, const struct draft *step,
 {
 	if (symptom->kind == PROBLEM_SLOTS_UNCOVERED || symptom->kind == PROBLEM_SLOTS_DROPPED)
 		return restores_owner(p, step, symptom);
-	/* The log is needless if a fault of that server is known, and a start points to it anyway. */
+	/* The log is needless if a fault of that server is known, or another step points to it. */
 	if (symptom->kind == PROBLEM_RESTARTS)
 		return step->server.node_id == symptom->node_id &&
 		       step->about.kind != symptom->kind &&
-		       (is_fix(step) || form_row(step->server.form)->kind == PLAN_START);
+		       (is_fix(step) || form_row(step->server.form)->kind == PLAN_START ||
+			(step->server.form == STEP_CHECK_STALLED && step->is_urgent));
 	/* The fence of an unfinished switchover stays, however many replicas return. */
 	if (problem_advice(p->m, symptom) == problem_row(PROBLEM_REPLICAS_FEW))
 		return restores_replica(step, symptom);

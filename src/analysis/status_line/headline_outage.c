@@ -40,10 +40,22 @@ static uint32_t planned_successor(const struct headline_ctx *t)
 	return step.form == STEP_START_MASTER && node_says_replica(fallback) ? fallback->id : 0;
 }
 
+/* Returns why the replica that the servers will promote may lack writes, or NULL. */
+static const struct readiness_reason *unsafe_promotion(const struct readiness *r)
+{
+	const struct readiness_reason *why =
+	    r->lead < r->reason_count ? &r->reasons[r->lead] : NULL;
+
+	if (!why || why->condition != CONDITION_DATA || why->verdict < READY_DOUBTFUL)
+		return NULL;
+	return readiness_elects(r) ? why : NULL;
+}
+
 /* Reports a master that is down, with what becomes of its automatic failover. */
 static bool report_down(struct headline_ctx *t)
 {
 	const struct failover_state *failover = headline_failover(t, t->g);
+	const struct readiness_reason *flaw = unsafe_promotion(&failover->readiness);
 	bool has_sentinels = t->d->kind == KIND_SENTINEL;
 
 	headline_set_countdown(t, t->g);
@@ -64,8 +76,8 @@ static bool report_down(struct headline_ctx *t)
 		return headline_choose(t, t->d->cluster ? LINE_SHARD_STUCK : LINE_STUCK);
 	case FAILOVER_UNKNOWN:
 	case FAILOVER_UNCERTAIN:
-		PUT(t->detail, "%s", SHORTEN(t, failover->readiness.text));
-		return headline_choose(t, LINE_MAY_FAIL_OVER);
+		PUT(t->detail, "%s", SHORTEN(t, flaw ? flaw->text : failover->readiness.text));
+		return headline_choose(t, flaw ? LINE_UNSAFE_FAILOVER : LINE_MAY_FAIL_OVER);
 	case FAILOVER_MANUAL:
 		t->about.expected = expectation_after(ACTOR_SERVER, failover->due_ms, 0);
 		t->about.other_id = failover->awaits_restart ? planned_successor(t) : 0;

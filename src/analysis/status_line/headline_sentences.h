@@ -97,6 +97,9 @@ NO_MASTER(OVERDUE, .text = IS_DOWN ", and its automatic failover is overdue",
 NO_MASTER(DOWN, .brief = IS_DOWN, .more = "[; {said}]")
 NO_MASTER(MAY_FAIL_OVER, .brief = IS_DOWN, .more = "[; {said}]",
 	  .note_brief = "a failover may come" SOON)
+NO_MASTER(UNSAFE_FAILOVER, .brief = IS_DOWN, .more = "[; {said}]",
+	  .note = "an unsafe failover to " NEXT " follows" SOON,
+	  .note_brief = "unsafe failover" SOON)
 NO_MASTER(MAY_RESTART, .needs_patience = true, .text = IS_DOWN,
 	  .note = "if it stays down, promote " NEXT "[ in {time limit}]",
 	  .note_brief = "fail over if it stays down")

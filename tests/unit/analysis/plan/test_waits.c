@@ -690,6 +690,40 @@ static void tilt_says_when_it_ends(void **state)
 	world_end(&w);
 }
 
+static void a_master_whose_load_keeps_failing_leads_to_its_log(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	for (int poll = 0; poll < 20; poll++) {
+		if (poll > 0 && poll % 5 == 0)
+			repeats_note_restart(w.m, node_get(w.m, id_at(&w, 21001)));
+		tick(&w, 1000);
+		infof(&w, id_at(&w, 21001),
+		      INFO_HEAD "role:master\r\nloading:1\r\nloading_loaded_perc:%d\r\n",
+		      "standalone", 21001, poll);
+	}
+	assert_has(line_of(&w).todo, "read the log of 21001");
+	assert_int_equal(plan_in(&w)->step_count, 1);
+	world_end(&w);
+}
+
+static void the_promotion_of_a_stale_replica_is_called_unsafe(void **state)
+{
+	struct world w = crashed_master(HOST);
+
+	(void)state;
+	poll_sentinels(&w, -1);
+	assert_lacks(line_of(&w).note, "unsafe");
+	poll_replicas(&w, HOST, "master_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n");
+	assert_has(line_of(&w).note, "unsafe failover");
+	assert_has(line_of(&w).text, "be promoted, but has not synced");
+	assert_lacks(line_of(&w).text, "may fail");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -715,6 +749,8 @@ int main(void)
 	    cmocka_unit_test(a_failover_is_not_aborted_if_its_target_may_be_master),
 	    cmocka_unit_test(a_returned_replica_is_left_to_the_sentinels_only_if_they_are_quick),
 	    cmocka_unit_test(a_load_that_has_failed_three_times_is_not_awaited),
+	    cmocka_unit_test(the_promotion_of_a_stale_replica_is_called_unsafe),
+	    cmocka_unit_test(a_master_whose_load_keeps_failing_leads_to_its_log),
 	    cmocka_unit_test(a_failover_that_has_failed_three_times_is_not_awaited),
 	    cmocka_unit_test(tilt_says_when_it_ends),
 	};
