@@ -120,12 +120,12 @@ FORM(STEP_CONFIRM, PLAN_RECONNECT, WHEN_SILENT,
      .text = "[check whether the {address|addresses} of {said} {has|have} {changed}; if so, name "
 	     "the new {one|ones} as targets|check from an application's host whether {said} still "
 	     "{works|work}]",
-     .brief = "[{has|have} the {address|addresses} of {said} {changed}?|check whether {said} "
-	      "{is|are} off]",
+     .brief = "check whether [the {address|addresses} of {said} {changed}|{said} {is|are} off]",
      .reason =
 	 "[{doubter} has not reached {it|them} since its start, and has the addresses from its "
 	 "nodes.conf. If they have changed, run redoubt HOST:PORT HOST:PORT with the new address "
-	 "of every node; it then joins them. If not, answer off|if {it still runs|they still run}, "
+	 "of every node; it then joins them. If not, make sure that {it is|they are} off before "
+	 "you answer off|if {it still runs|they still run}, "
 	 "repair the network for all at once: a promotion here would create a second master]",
      .question = REALLY_OFF, .answers = {ANSWER_OFF, ANSWER_GONE})
 FORM(STEP_RESUME_MASTER, PLAN_RECONNECT, WHEN_SILENT,
@@ -137,7 +137,7 @@ FORM(STEP_PROMOTE, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .reason = "it has the newest available data, and no automatic failover will promote it")
 FORM(STEP_TAKEOVER, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .text = "promote {said} with TAKEOVER", .brief = "promote {said}",
-     .reason = "it has the newest available data, and  [{old epoch}|too few masters can vote]")
+     .reason = "it has the newest available data, and [{old epoch}|too few masters can vote]")
 FORM(STEP_PROMOTE_DIRECTLY, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
      .text = "promote {said}[{in full} without the Sentinels]",
      .reason = "it has the newest available data, and [{replaced late}|the Sentinels would not "
@@ -148,7 +148,7 @@ FORM(STEP_PROMOTE_ORPHAN, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "assign-slots
      .provides = GATE_RESYNC)
 FORM(STEP_PROMOTE_UNLISTED, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint", .is_typed = true,
      .text = "promote {said}",
-     .reason = "it has the newest available data, and  the Sentinels have forgotten it")
+     .reason = "it has the newest available data, and the Sentinels have forgotten it")
 FORM(STEP_DETACH, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
      .text = "if unwanted, make {said} a master again[{in full}; it may be an intruder: change the "
 	     "password]",
