@@ -263,6 +263,13 @@ static bool has_no_figures(const struct topo_row *row)
 	return row->silent && row->state[0] && !has_figure(row, PART_DELAY);
 }
 
+/* Two blanks keep "may fail" and "refuses writes" from reading as one phrase. */
+static int behind_failover(const struct server_table *s, const struct topo_row *row)
+{
+	return s->table.x[PART_FAILOVER] +
+	       max_int(s->table.width[PART_FAILOVER] + 1, text_width(row->failover) + 2);
+}
+
 struct pane server_table_words(const struct server_table *s, const struct topo_row *row,
 			       const struct pane *p)
 {
@@ -271,12 +278,12 @@ struct pane server_table_words(const struct server_table *s, const struct topo_r
 	int role = text_width(server_table_role(s, row));
 	int x = max_int(s->state_x, s->role_x + role + (role > 0)), end = s->width - 1;
 
-	if (row->is_folded && has_no_figures(row)) {
-		x = table->x[PART_FAILOVER] + table->width[PART_FAILOVER] + 1;
-		return pane_sub(p, 0, x, 1, end - x);
+	if (row->is_folded && has_no_figures(row))
+		return pane_sub(p, 0, behind_failover(s, row), 1, end - behind_failover(s, row));
+	if (row->is_folded) {
+		x = max_int(table->x[own], behind_failover(s, row));
+		return pane_sub(p, 0, x, 1, max_int(table->x[own] + table->width[own] - x, 0));
 	}
-	if (row->is_folded)
-		return pane_sub(p, 0, table->x[own], 1, table->width[own]);
 	for (size_t i = table->count; i-- > TABLE_PARTS;)
 		if (table->width[i] > 0)
 			end = table->x[i] - 1;

@@ -562,6 +562,22 @@ static void a_crowded_table_names_each_fault(void **state)
 	world_end(&w);
 }
 
+static void words_keep_their_distance_from_a_long_verdict(void **state)
+{
+	struct world w = world_of(&(struct shape){14, 2, 3});
+	struct view *v = view_new(&topology_view);
+
+	(void)state;
+	fail_over(&w, 0);
+	w.now += 20000;
+	char *text = draw_again(v, &w, 13, 200);
+
+	assert_has(text, "may fail  ");
+	free(text);
+	view_free(v);
+	world_end(&w);
+}
+
 static void long_names_leave_room_for_the_rates(void **state)
 {
 	static const struct view_ops *const views[] = {&fleet_view, &topology_view};
@@ -601,6 +617,7 @@ int main(void)
 	    cmocka_unit_test(a_sorted_table_lists_replicas_in_trouble_first),
 	    cmocka_unit_test(selecting_a_master_unfolds_nothing_if_all_servers_are_listed),
 	    cmocka_unit_test(a_crowded_table_names_each_fault),
+	    cmocka_unit_test(words_keep_their_distance_from_a_long_verdict),
 	    cmocka_unit_test(long_names_leave_room_for_the_rates),
 	};
 
