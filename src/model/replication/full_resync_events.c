@@ -145,6 +145,11 @@ static void record_resync(struct model *m, const struct node *master, struct nod
 	struct sync_state *s = &n->sync;
 	char addr[ENDPOINT_TEXT_BYTES], text[REPLICATION_FAULT_BYTES];
 	int64_t since_ms;
+	/* The first attempt that redoubt sees begin may follow failed ones from before its start. */
+	if (master != NULL && full_resync_awaits_count(m, n)) {
+		adopt_attempt(m, master, n);
+		s->tries = 1;
+	}
 	s->told = true;
 	s->told_ms = m->now_ms;
 	s->took_ms = 0;

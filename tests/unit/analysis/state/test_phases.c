@@ -362,6 +362,21 @@ static void late_start_waits_only_after_few_attempts(void **state)
 	}
 }
 
+static void late_start_counts_old_attempts_beside_a_new_one(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	receives(&w, 1000,
+		 "uptime_in_seconds:200\r\ntotal_net_repl_input_bytes:90000\r\n# Keyspace\r\n");
+	for (int served = 9; served <= 10; served++) {
+		w.now += 1000;
+		sends(&w, SENDING, served, 9000);
+	}
+	assert_has(printed_plan(&w), "read the log");
+	world_end(&w);
+}
+
 #define KEYS(count) "aof_enabled:1\r\n# Keyspace\r\ndb0:keys=" #count ",expires=0\r\n"
 
 static void a_replica_with_an_old_aof_needs_no_backup_before_its_resync(void **state)
@@ -406,6 +421,7 @@ int main(void)
 	    cmocka_unit_test(a_load_has_an_estimate_only_after_progress_was_seen),
 	    cmocka_unit_test(a_resync_that_keeps_failing_leads_to_the_log),
 	    cmocka_unit_test(late_start_waits_only_after_few_attempts),
+	    cmocka_unit_test(late_start_counts_old_attempts_beside_a_new_one),
 	    cmocka_unit_test(a_replica_with_an_old_aof_needs_no_backup_before_its_resync),
 	};
 
