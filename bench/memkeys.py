@@ -1,7 +1,8 @@
 #!/usr/bin/python3
-"""Measures :memkeys beside redis-cli --memkeys, on a master and then on its replica. Prints "name value" lines."""
+"""Measures :memkeys beside redis-cli --memkeys, on a replica and then on its master. Prints "name value" lines."""
 import argparse
 import collections
+import concurrent.futures
 import contextlib
 import multiprocessing
 import os
@@ -39,13 +40,12 @@ def wait_until(condition: Any, seconds: float = 900, pause: float = 0.1) -> None
 @contextlib.contextmanager
 def server(options: argparse.Namespace, port: int, bus_port: int) -> Iterator[Any]:
     version = subprocess.check_output([options.server, "--version"], text=True)
-    arguments = ["--port", str(port), "--bind", HOST, "--save", "", "--rdbcompression", "no",
-                 "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0",
-                 "--repl-diskless-load", "on-empty-db"]
+    arguments = ["--port", str(port), "--bind", HOST, "--save", "", "--repl-diskless-sync-delay", "0"]
     if "v=6." not in version:
         arguments += ["--enable-debug-command", "local"]
     if options.cluster:
-        arguments += ["--cluster-enabled", "yes", "--cluster-port", str(bus_port)]
+        arguments += ["--cluster-enabled", "yes", "--cluster-port", str(bus_port),
+                      "--cluster-node-timeout", "120000"]
     with tempfile.TemporaryDirectory(dir=options.work) as directory, subprocess.Popen(
             [options.server, *arguments], cwd=directory, stdout=subprocess.DEVNULL) as process:
         try:
@@ -56,19 +56,26 @@ def server(options: argparse.Namespace, port: int, bus_port: int) -> Iterator[An
             process.kill()
 
 
-def fill(master: Any, keys: int, seed: int) -> None:
-    """One prefix has only 10,000 large keys. Another one has TTLs, so that those must be sampled."""
+def populate(client: Any, keys: int, seed: int) -> None:
+    """One prefix has only 10,000 large keys."""
     draw = random.Random(seed)
     rare, *names = draw.sample(NAMES, 6)
     weights = [draw.uniform(1, 10) for _ in names]
-    master.execute_command("DEBUG", "POPULATE", 10000, rare, keys // 10000 * draw.randint(40, 70))
+    client.execute_command("DEBUG", "POPULATE", 10000, rare, keys // 10000 * draw.randint(40, 70))
     for name, weight in zip(names, weights):
         count = int((keys - 20000) * weight / sum(weights))
-        master.execute_command("DEBUG", "POPULATE", count, name, draw.randint(10, 150))
+        client.execute_command("DEBUG", "POPULATE", count, name, draw.randint(10, 150))
+
+
+def fill(master: Any, replica: Any, keys: int, seed: int) -> None:
+    """DEBUG POPULATE is not replicated, and running it on both is faster than a sync. Some keys need TTLs."""
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        list(pool.map(lambda client: populate(client, keys, seed), (master, replica)))
     pipeline = master.pipeline(transaction=False)
     for number in range(10000):
         pipeline.set(f"token:{number}", "x", ex=86400)
     pipeline.execute()
+    wait_until(lambda: replica.dbsize() == master.dbsize(), 30)
 
 
 def true_sizes(port: int) -> dict[str, int]:
@@ -168,12 +175,13 @@ def measure_master(options: argparse.Namespace, master: Any, truth: dict[str, in
         report("master.cpu_percent", 100 * (cpu_seconds(master) - cpu) / (time.monotonic() - start))
 
 
-def measure_replica(options: argparse.Namespace, replica: Any, truth: dict[str, int]) -> None:
+def measure_replica(options: argparse.Namespace, replica: Any, truth: dict[str, int]) -> float:
+    """Returns the server's CPU time."""
     with contextlib.ExitStack() as stack:
         dashboard = Dashboard(options, stack)
         keys, cpu, start = measured_keys(replica), cpu_seconds(replica), time.monotonic()
         dashboard.start_scan("replica", truth)
-        wait_until(dashboard.has_ended, pause=0.25)
+        wait_until(dashboard.has_ended, pause=0.1)
         cpu, seconds = cpu_seconds(replica) - cpu, time.monotonic() - start
         report("replica.cpu_s", cpu)
         report("replica.wall_s", seconds)
@@ -182,10 +190,11 @@ def measure_replica(options: argparse.Namespace, replica: Any, truth: dict[str, 
         report("missed_keys", abs(replica.dbsize() - (measured_keys(replica) - keys)))
         with open(f"/proc/{dashboard.pid}/status") as status:
             report("peak_kb", int(next(line for line in status if line.startswith("VmHWM")).split()[1]))
+    return cpu
 
 
-def measure_cli(options: argparse.Namespace, client: Any, port: int) -> None:
-    """A run that is cut short is extrapolated by the keys that it has measured."""
+def measure_cli(options: argparse.Namespace, client: Any, port: int) -> float:
+    """Returns the server's CPU time. A run that is cut short is extrapolated by the keys that it has measured."""
     keys, cpu, start = measured_keys(client), cpu_seconds(client), time.monotonic()
     with contextlib.suppress(subprocess.TimeoutExpired):
         subprocess.run([options.cli, "-h", HOST, "-p", str(port), "--memkeys"], stdout=subprocess.DEVNULL,
@@ -195,6 +204,7 @@ def measure_cli(options: argparse.Namespace, client: Any, port: int) -> None:
     report("cli.cpu_s", cpu / share)
     report("cli.wall_s", seconds / share)
     report("cli.percent_run", 100 * share)
+    return cpu / share
 
 
 def attach(options: argparse.Namespace, master: Any, replica: Any) -> None:
@@ -222,12 +232,15 @@ def main() -> None:
         if options.cluster:
             master.execute_command("CLUSTER", "ADDSLOTSRANGE", 0, 16383)
             wait_until(lambda: b"cluster_state:ok" in master.execute_command("CLUSTER", "INFO"), 30)
-        fill(master, options.keys, options.seed)
-        measure_master(options, master, true_sizes(options.ports[0]))
         attach(options, master, replica)
-        measure_replica(options, replica, true_sizes(options.ports[1]))
+        fill(master, replica, options.keys, options.seed)
+        truth = true_sizes(options.ports[1])
+        cpu = measure_replica(options, replica, truth)
         # Before 7.2, redis-cli cannot read a cluster's replica.
-        measure_cli(options, *((master, options.ports[0]) if options.cluster else (replica, options.ports[1])))
+        client, port = (master, options.ports[0]) if options.cluster else (replica, options.ports[1])
+        report("cpu_ratio", cpu / measure_cli(options, client, port))
+        os.kill(replica.info("server")["process_id"], signal.SIGKILL)
+        measure_master(options, master, truth)
 
 
 if __name__ == "__main__":
