@@ -62,7 +62,7 @@ const struct key_binding key_bindings[] = {
     {{'L'}, CMD_SCREEN_LOAD, "load", NULL, "load: slow log and clients", "Screens", BOTH},
     {{'!'}, CMD_PROBLEMS, "problems", "problems", "incident and recovery plan", "Screens", BOTH},
     {{'i'}, CMD_INFO, "info", "info", "raw replies, such as INFO", "Screens", BOTH},
-    {{'M'}, CMD_MEMKEYS, "memkeys", "memory", "memory usage: largest keys", "Screens", KEYS_LIVE},
+    {{'M'}, CMD_MEMKEYS, "memkeys", "memory", "what fills the memory", "Screens", KEYS_LIVE},
     {{'['}, CMD_PREV_DEPLOYMENT, "previous-deployment", NULL, "previous deployment", "Screens", BOTH},
     {{']'}, CMD_NEXT_DEPLOYMENT, "next-deployment", "deployment", "next deployment", "Screens", BOTH},
 

@@ -12,7 +12,7 @@ struct golden_case {
 	int width, height;
 	enum golden_mode mode;
 	const char *keys;
-	enum { NO_SHEET, SHEET, SHEET_REFUSED, SHEET_AT_ONCE } sheet; /* of a failover; a replay itself opens none */
+	enum { NO_SHEET, SHEET, SHEET_REFUSED, SHEET_AT_ONCE, SCAN, SECOND_SCAN } sheet; /* what a replay itself cannot open */
 };
 
 static const struct golden_case golden_cases[] = {
@@ -324,6 +324,9 @@ static const struct golden_case golden_cases[] = {
 	{ "sentinel-port-100", "pages/sentinel-port", NULL, 0, 7500, 100, 30, COLOUR, "!", 0 },
 	{ "sentinel-port-promoted-100", "pages/sentinel-port", "+switch-master", 1, 9000, 100, 30, COLOUR, "!", 0 },
 	{ "standalone-promoted-80", "pages/standalone-promoted", "+role-changed", 1, 36000, 80, 24, COLOUR, "!", 0 },
+	{ "memory-estimate-80", "pages/out-of-memory", NULL, 0, 8000, 80, 24, COLOUR, "", SCAN },
+	{ "memory-growth-120", "pages/out-of-memory", NULL, 0, 8000, 120, 24, COLOUR, "", SECOND_SCAN },
+	{ "memory-prefix-80-ascii", "pages/out-of-memory", NULL, 0, 8000, 80, 24, ASCII_MONO, "j<Enter>", SECOND_SCAN },
 	{ "out-of-memory-remedies-80", "pages/out-of-memory", NULL, 0, 8000, 80, 24, COLOUR, "!<Enter>", 0 },
 	{ "word-of-a-command-80", "after", NULL, 0, 4000, 80, 12, COLOUR, ":restart<Enter>", 0 },
 	{ "to-copy-80", "after", NULL, 0, 4000, 80, 24, COLOUR, ":to-copy<Enter>j", 0 },

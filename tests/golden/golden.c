@@ -20,6 +20,7 @@
 #include "app/recording/replay.h"
 #include "cases.h"
 #include "frame.h"
+#include "staged_scan.h"
 #include "tui/screen_private.h"
 #include "ui/ui_private.h"
 
@@ -132,9 +133,12 @@ static bool draw(struct drawing *d, const struct golden_case *c, struct buf *err
 	app->ui = ui_open(app, err);
 	if (app->ui == NULL)
 		return false;
+	bool is_scan = c->sheet == SCAN || c->sheet == SECOND_SCAN;
+	if (is_scan)
+		staged_scan_show(app->ui, c->sheet == SECOND_SCAN);
 	/* Panes have rows, and a selection, when they have been drawn. */
 	bool ok = ui_dump(app->ui, &text, err);
-	if (ok && c->sheet != NO_SHEET) {
+	if (ok && c->sheet != NO_SHEET && !is_scan) {
 		open_sheet(d, c);
 		screen_frame_begin(app->ui->screen);
 		ui_draw(app->ui);
@@ -193,7 +197,7 @@ static void title_of(const struct golden_case *c, char *out, size_t size)
 	static const char *const modes[] = { [COLOUR] = "colour", [MONO] = "monochrome", [ASCII] = "ASCII",
 					     [ASCII_MONO] = "ASCII, monochrome" };
 	static const char *const sheets[] = { "", ", failover sheet", ", failover sheet, read-only",
-					      ", failover sheet, at once" };
+					      ", failover sheet, at once", ", staged scan", ", second staged scan" };
 	char moment[80] = "the begin", nth[16] = "";
 	if (c->nth > 1)
 		snprintf(nth, sizeof(nth), " no. %d", c->nth);

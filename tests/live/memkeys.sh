@@ -59,6 +59,7 @@ cli "$MASTER" eval "redis.call('set', '\27[2J\255' .. string.rep('k', 3000), str
 
 frequency=$(cli "$MASTER" object freq cache:page:1) hits=$(info_field "$MASTER" stats keyspace_hits)
 dump --pass-file "$PASS_FILE"
+check "INFO explains the rest" shows "empty server [0-9.]+ [kM]B"
 check "a lone master is read" shows "scan complete; source: master"
 check "few keys count as hits" test $(($(info_field "$MASTER" stats keyspace_hits) - hits)) -lt 400
 equal "no key is touched" "$frequency" "$(cli "$MASTER" object freq cache:page:1)"
@@ -84,14 +85,24 @@ scan_without +pttl
 check "+pttl is optional" shows "scan complete.*TTLs need \+pttl"
 equal "the master was not scanned" "$before" "$(scans "$MASTER")"
 
-screen_redoubt 100x30 --timeout 20 "127.0.0.1:$MASTER"
-wait_screen "2/2 nodes up"
-screen_keys L M
+screen_redoubt 80x24 --timeout 20 "127.0.0.1:$MASTER"
+wait_screen "2/2 nodes"
+screen_keys L
+check "the Load screen offers it" wait_screen "M memory"
+screen_keys M
 wait_screen "scan complete"
 fill cache:page:new: 1000 300
 cli "$MASTER" wait 1 20000 >/dev/null
 screen_keys r
 check "a repeated scan shows growth" wait_screen "cache:page:new:\* .* \+[0-9]+ kB"
+
+# Space lets the server stall between two batches.
+screen_keys r Space
+wait_screen "<1 % scanned"
+cli "$REPLICA" client pause 2500 >/dev/null
+screen_keys Space
+check "a server that stalls is named" wait_screen "replies are slow"
+wait_screen "scan complete"
 
 # Space holds a scan, so that it is still running for what follows.
 screen_keys r Space
@@ -104,7 +115,7 @@ check "leaving closes its connection" wait_for 20 "no scan is connected" has_no_
 cli "$MASTER" config set maxmemory-policy noeviction >/dev/null
 cli "$MASTER" config set maxmemory 1mb >/dev/null
 screen_keys '!'
-wait_screen "raise maxmemory"
+check "the advice names it first" wait_screen "see :memkeys, then raise maxmemory"
 screen_keys Enter
 wait_screen "> 1 open +see which keys"
 screen_keys Enter Space

@@ -16,7 +16,7 @@ static const struct {
     {CMD_PLAY_FASTER, 5},
     {CMD_DEMO_CRASH, 0}, {CMD_PROBLEMS, 1}, {CMD_COPY, 4},
     {CMD_FAILOVER, 1}, {CMD_CKQUORUM, 2}, {CMD_ACTIONS, 1}, {CMD_INFO, 2}, {CMD_LINE, 2}, {CMD_ENTER, 4}, {CMD_BACK, 3},
-    {CMD_MEMKEYS, 4}, {CMD_FILTER, 4}, {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_SPAN, 7}, {CMD_REWIND, 6},
+    {CMD_MEMKEYS, 1}, {CMD_FILTER, 4}, {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_SPAN, 7}, {CMD_REWIND, 6},
     {CMD_FREEZE, 8}, {CMD_NEXT_DEPLOYMENT, 3}, {CMD_HELP, 0}, {CMD_QUIT, 1},
 };
 #define HINTS     (sizeof(hints) / sizeof(hints[0]))

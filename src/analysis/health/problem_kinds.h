@@ -33,7 +33,10 @@
 #define FINISH_MIGRATION "finish the migration[{in full} (:to-copy shows the steps)]"
 #define SAVE_AGAIN       "BGSAVE once it can write to its disk again[{in full} ({disk facts})]"
 #define NAME_REPLICA     "{needed} of {of} Sentinels {sends|send} clients to replica {other}"
-#define MORE_MEMORY      "raise maxmemory[{in full} ({memory facts})| ({their maxmemory})]"
+#define RAISE_MEMORY     "[{on screen}see :memkeys, then ]raise maxmemory"
+#define MORE_MEMORY                                                                                \
+	"[{in full}" RAISE_MEMORY                                                                  \
+	" ({memory facts})|raise maxmemory ({their maxmemory})|" RAISE_MEMORY "]"
 #define MEMORY_CAUSES                                                                              \
 	.when = WHEN_KEYS_FILL_MEMORY, .causes = {PROBLEM_BUFFERS, PROBLEM_BUS_BUFFERS}
 #define COVER_SLOTS                                                                                \
@@ -1051,6 +1054,7 @@ PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
 #undef SAVE_AGAIN
 #undef UNOWNED_SLOTS
 #undef FINISH_MIGRATION
+#undef RAISE_MEMORY
 #undef MORE_MEMORY
 #undef MEMORY_CAUSES
 #undef COVER_SLOTS

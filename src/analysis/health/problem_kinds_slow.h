@@ -69,8 +69,7 @@ SLOW(FORK, "fork", "forks for saves[ {or rewrites}] take {count} % of its time",
      .remedies = {REMEDY_CONFIG_FILE, REMEDY_NO_SAVES})
 SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      "{node} evicts {rate} keys/s to get below maxmemory", "{node} evicts {rate} keys/s",
-     "raise maxmemory[{in full} ({memory facts})| ({their maxmemory})]", MEMORY_CAUSES,
-     .load = LOAD_SURVIVES_FAILOVER, .cause = "eviction",
+     MORE_MEMORY, MEMORY_CAUSES, .load = LOAD_SURVIVES_FAILOVER, .cause = "eviction",
      .detail = "full memory: {node} evicts {rate} keys/s, and is {count} % busy",
      .evidence = EVIDENCE_MEMORY, .remedies = {REMEDY_MEMKEYS, REMEDY_SET_MAXMEMORY})
 SLOW(EXPIRY, "expiry", "{rate} keys expire each second", "{rate} keys expire each second on {node}",

@@ -3,9 +3,6 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "io/redis/resp.h"
-
-#define KEY_BYTES_MAX (INT64_C(1) << 40) /* keeps the sums of a broken server in range */
 
 void key_batch_add(struct key_batch *b, struct span name)
 {
@@ -58,18 +55,6 @@ bool key_batch_take_scan(struct key_batch *b, struct census *c, const struct rep
 struct span key_batch_name(const struct key_batch *b, size_t index)
 {
 	return (struct span){buf_str(&b->names) + b->keys[index].offset, b->keys[index].len};
-}
-
-void key_batch_add_argument(const struct key_batch *b, size_t index, struct buf *command)
-{
-	const struct span name = key_batch_name(b, index);
-
-	resp_add_bulk(command, name.at, name.len);
-}
-
-void key_batch_set_bytes(struct key_batch *b, size_t index, int64_t bytes)
-{
-	b->keys[index].bytes = clamp(bytes, 0, KEY_BYTES_MAX);
 }
 
 void key_batch_count(const struct key_batch *b, struct census *c)

@@ -28,9 +28,6 @@ void key_batch_add(struct key_batch *b, struct span name);
 bool key_batch_take_scan(struct key_batch *b, struct census *c, const struct reply *r,
 			 const struct credentials *secrets);
 struct span key_batch_name(const struct key_batch *b, size_t index);
-/* Appends the key's name to a command. */
-void key_batch_add_argument(const struct key_batch *b, size_t index, struct buf *command);
-void key_batch_set_bytes(struct key_batch *b, size_t index, int64_t bytes);
 /* Adds the measured keys to the census. */
 void key_batch_count(const struct key_batch *b, struct census *c);
 void key_batch_clear(struct key_batch *b);

@@ -17,32 +17,36 @@ struct memkeys *memkeys_new(struct ui *ui)
 void memkeys_free(struct memkeys *mk)
 {
 	scan_free(mk->scan);
-	scan_free(mk->earlier);
+	census_free(mk->latest.census);
+	census_free(mk->earlier.census);
 	free(mk);
 }
 
-static bool has_result(const struct scan *s)
+static bool has_findings(const struct scan_result *r)
 {
-	return scan_status(s)->stage == SCAN_COMPLETE ||
-	       census_explain(scan_census(s)).keys.keys > 0;
+	return r->census && (r->stage == SCAN_COMPLETE || r->census->largest_count > 0);
+}
+
+static void forget(struct scan_result *r)
+{
+	census_free(r->census);
+	r->census = NULL;
 }
 
 static void start_scan(struct memkeys *mk, const struct group *g)
 {
-	if (mk->scan && has_result(mk->scan)) {
-		scan_stop(mk->scan, "");
-		scan_free(mk->earlier);
-		mk->earlier = mk->scan;
+	scan_free(mk->scan);
+	if (has_findings(&mk->latest)) {
+		forget(&mk->earlier);
+		mk->earlier = mk->latest;
 	} else {
-		scan_free(mk->scan);
+		forget(&mk->latest);
 	}
-	if (mk->earlier && scan_status(mk->earlier)->source.group_id != g->id) {
-		scan_free(mk->earlier);
-		mk->earlier = NULL;
-	}
+	if (mk->earlier.source.group_id != g->id)
+		forget(&mk->earlier);
 	if (mk->ui->frozen)
 		ui_unfreeze(mk->ui);
-	mk->scan = scan_start(mk->ui->app, g);
+	mk->scan = scan_start(mk->ui->app, g, &mk->latest);
 	ui_all_stale(mk->ui);
 }
 
@@ -64,7 +68,7 @@ static const struct group *group_to_scan(struct ui *ui, uint32_t group_id)
 
 void memkeys_repeat(struct memkeys *mk)
 {
-	const struct group *g = group_to_scan(mk->ui, scan_status(mk->scan)->source.group_id);
+	const struct group *g = group_to_scan(mk->ui, mk->latest.source.group_id);
 
 	if (g)
 		start_scan(mk, g);
@@ -110,9 +114,11 @@ void memkeys_await(struct memkeys *mk)
 	int64_t deadline_ms = clock_mono_ms() + app->options->timeout_ms;
 
 	memkeys_follow_screen(mk);
-	if (!mk->scan || !scan_is_active(mk->scan))
+	if (!mk->scan || scan_is_over(mk->scan))
 		return;
-	while (scan_is_active(mk->scan) && clock_mono_ms() < deadline_ms)
+	while (!scan_is_over(mk->scan) && clock_mono_ms() < deadline_ms) {
 		ev_run(app->loop, EVRUN_ONCE);
+		memkeys_follow_screen(mk);
+	}
 	ui_all_stale(mk->ui);
 }

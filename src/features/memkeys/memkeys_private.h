@@ -8,8 +8,9 @@
 
 struct memkeys {
 	struct ui *ui;
-	struct scan *scan;    /* NULL before the first one */
-	struct scan *earlier; /* of the same master, to show growth; or NULL */
+	struct scan *scan; /* NULL before the first one */
+	struct scan_result latest;
+	struct scan_result earlier; /* of the same master, to show growth */
 };
 
 /* Scans the same master again. */

@@ -59,8 +59,7 @@ static void apply_filter(struct memory_view *mv)
 
 static void build_rows(struct memory_view *mv)
 {
-	const struct census *census = scan_census(mv->mk->scan);
-	const struct scan *earlier = mv->mk->earlier;
+	const struct census *census = mv->mk->latest.census;
 	const struct prefix *open =
 	    mv->depth > 0 ? prefix_tree_find(&census->tree, mv->path[mv->depth - 1].prefix_id)
 			  : NULL;
@@ -70,7 +69,7 @@ static void build_rows(struct memory_view *mv)
 		prefix_name(open, mv->open_name);
 	/* A repeated scan may not have reached the open prefix yet. */
 	if (open || mv->depth == 0)
-		prefix_rows_build(&mv->rows, census, earlier ? scan_census(earlier) : NULL, open);
+		prefix_rows_build(&mv->rows, census, mv->mk->earlier.census, open);
 	apply_filter(mv);
 }
 
@@ -120,6 +119,20 @@ static void format_growth(const struct prefix_row *r, struct table_cell *out)
 		text_format(out->text, sizeof(out->text), "0");
 }
 
+/* The server estimates a collection from a few elements. */
+static bool is_sampled(const struct large_key *k)
+{
+	return strcmp(k->type, "string") != 0;
+}
+
+static bool has_exact_bytes(const struct census *c, const struct prefix_row *r)
+{
+	for (const struct large_key *k = c->largest; k < c->largest + c->largest_count; k++)
+		if (r->size.keys == 1 && r->size.bytes == (double)k->bytes && is_sampled(k))
+			return false;
+	return r->size.is_exact;
+}
+
 static void prefix_cell(void *owner, size_t row, size_t column, struct table_cell *out)
 {
 	const struct memory_view *mv = owner;
@@ -132,7 +145,8 @@ static void prefix_cell(void *owner, size_t row, size_t column, struct table_cel
 		text_format(out->text, sizeof(out->text), "%d", r->db);
 	else if (column == BYTES)
 		text_format(out->text, sizeof(out->text), "%s",
-			    summary_bytes(r->size.bytes, r->size.is_exact, number));
+			    summary_bytes(r->size.bytes, has_exact_bytes(mv->mk->latest.census, r),
+					  number));
 	else if (column == SHARE)
 		format_percent(share_of(mv, r->size.bytes), true, out);
 	else if (column == KEYS)
@@ -153,12 +167,20 @@ static void paint_share(void *owner, size_t row, const struct pane *cell)
 	meter_draw(cell, share_of(mv, mv->rows.items[row].size.bytes), STYLE_BAR);
 }
 
+/* A key that is worth deleting must be readable too. */
 static int widest_name(const struct memory_view *mv)
 {
+	const struct census *census = mv->mk->latest.census;
 	int width = 0;
 
 	for (size_t i = 0; i < mv->rows.count; i++)
 		widen_to(&width, mv->rows.items[i].name, 0);
+	for (size_t i = 0; i < census->largest_count; i++) {
+		const struct large_key *k = &census->largest[i];
+
+		if (share_of(mv, (double)k->bytes) >= NOTABLE_SHARE)
+			width = max_int(width, (int)(k->len + 1 + strlen(k->type)));
+	}
 	return width;
 }
 
@@ -173,12 +195,12 @@ static void set_columns(const struct memory_view *mv, struct table_column out[st
 	    [KEYS] = {"keys", 6, .rank = 3, .right = true},
 	    [NO_TTL] = {"no TTL", 7, .rank = 4, .right = true},
 	    [GROWTH] = {"growth", 9, .rank = 2, .right = true}};
-	const struct census *census = scan_census(mv->mk->scan);
+	const struct census *census = mv->mk->latest.census;
 
 	memcpy(out, columns, sizeof(columns));
 	if (census->database_count == 1 && census->databases[0].size.db == 0)
 		out[DB].min_width = 0;
-	if (!mv->mk->earlier)
+	if (!mv->mk->earlier.census)
 		out[GROWTH].min_width = 0;
 }
 
@@ -196,9 +218,8 @@ static void draw_large_key(const struct memory_view *mv, const struct table *t,
 {
 	static const char *const no_ttl[] = {
 	    [TTL_UNREAD] = "?", [TTL_NONE] = "yes", [TTL_SET] = "no"};
-	const struct census *census = scan_census(mv->mk->scan);
+	const struct census *census = mv->mk->latest.census;
 	const struct large_key *k = &census->largest[index];
-	bool is_sampled = strcmp(k->type, "string") != 0;
 	char name[4 * LARGE_KEY_BYTES + 1], number[UNITS_BYTES + 1];
 	struct table_cell share;
 	int y = (int)index + 1;
@@ -209,7 +230,7 @@ static void draw_large_key(const struct memory_view *mv, const struct table *t,
 
 	pane_text(p, y, x + 1, -1, STYLE_DIM, k->type);
 	draw_cell(t, p, y, DB, units_exact(census->databases[k->database].size.db, number));
-	draw_cell(t, p, y, BYTES, summary_bytes((double)k->bytes, !is_sampled, number));
+	draw_cell(t, p, y, BYTES, summary_bytes((double)k->bytes, !is_sampled(k), number));
 	format_percent(share_of(mv, (double)k->bytes), true, &share);
 	draw_cell(t, p, y, SHARE, share.text);
 	draw_cell(t, p, y, NO_TTL, no_ttl[k->ttl]);
@@ -218,7 +239,7 @@ static void draw_large_key(const struct memory_view *mv, const struct table *t,
 /* They get a third of the room, and more if the prefixes leave some. */
 static int largest_height(const struct memory_view *mv, int height)
 {
-	int count = (int)scan_census(mv->mk->scan)->largest_count;
+	int count = (int)mv->mk->latest.census->largest_count;
 	int spare = height - (int)mv->rows.count - 1;
 
 	if (count == 0 || height < LARGEST_FROM_HEIGHT)
@@ -267,9 +288,9 @@ static void memory_draw(struct view *v, const struct view_context *c, const stru
 	int top = summary_draw(mv->mk, c, &in) + 1;
 	const struct pane body = pane_sub(&in, top, 0, in.height - top, in.width);
 
-	if (scan_census(mv->mk->scan)->largest_count > 0)
+	if (mv->mk->latest.census->largest_count > 0)
 		draw_tables(mv, &body, focused);
-	else if (scan_status(mv->mk->scan)->stage == SCAN_COMPLETE)
+	else if (mv->mk->latest.stage == SCAN_COMPLETE)
 		view_say(&body, STYLE_DIM, "no keys");
 }
 
@@ -328,7 +349,7 @@ static void memory_selection(const struct view *v, struct selection *out)
 	const struct memkeys *mk = ((const struct memory_view *)v)->mk;
 
 	if (mk)
-		out->group_id = scan_status(mk->scan)->source.group_id;
+		out->group_id = mk->latest.source.group_id;
 }
 
 void memkeys_footer_draw(const struct view *v, const struct view_context *c, const struct pane *p)

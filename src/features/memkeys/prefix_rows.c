@@ -7,8 +7,7 @@
 #include "base/number.h"
 #include "base/text.h"
 
-#define NOTABLE_SHARE  0.01 /* of the table: such a part gets a row of its own */
-#define NOTABLE_MOST   8    /* more parts than that hide their sum, */
+#define NOTABLE_MOST   8    /* more notable parts than that hide their sum, */
 #define DOMINANT_SHARE 0.25 /* unless one has this share of it */
 
 struct builder {

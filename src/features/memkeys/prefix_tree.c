@@ -5,6 +5,8 @@
 #include "base/hash.h"
 #include "base/mem.h"
 
+#define WORD_BUCKETS 4093
+
 /* Among more than `crowd` siblings, a prefix is rare unless it has `keys` keys, or their size. */
 struct rarity {
 	size_t crowd;
@@ -136,12 +138,29 @@ static bool is_plain_id(const struct prefix *p)
 	return p->is_id && p->fixed == separators_of(p);
 }
 
-static void fold_into_id(struct prefix_tree *t, struct prefix *p)
+static void move_prefix(struct prefix **link, struct prefix **list)
 {
-	const struct segment id = {
-	    .text = {p->text, p->len}, .fixed = separators_of(p), .is_id = true, .is_cut = true};
+	struct prefix *p = *link;
 
-	merge(t, child_for(t, p->parent, &id), p);
+	*link = p->next;
+	p->next = *list;
+	*list = p;
+}
+
+/* Frees prefixes that were taken from their parent. Unless they join its id, they count only for it. */
+static void fold_list(struct prefix_tree *t, struct prefix *list, bool joins_id)
+{
+	for (struct prefix *p = list, *next; p; p = next) {
+		const struct segment id = {.text = {p->text, p->len},
+					   .fixed = separators_of(p),
+					   .is_id = true,
+					   .is_cut = true};
+
+		next = p->next;
+		if (joins_id)
+			merge(t, child_for(t, p->parent, &id), p);
+		discard(t, p);
+	}
 }
 
 static bool is_rare(const struct prefix *p, const struct rarity *r, double mean_bytes)
@@ -159,30 +178,22 @@ static struct prefix *take_rare(struct prefix *parent, const struct rarity *r, d
 	for (const struct prefix *p = parent->children; p; p = p->next)
 		count++;
 	for (struct prefix **link = &parent->children, *p; count > r->crowd && (p = *link);) {
-		if (!is_rare(p, r, mean_bytes) || (is_plain_id(p) && r->crowd > 0)) {
+		if (!is_rare(p, r, mean_bytes) || (is_plain_id(p) && r->crowd > 0))
 			link = &p->next;
-			continue;
-		}
-		*link = p->next;
-		p->next = rare;
-		rare = p;
+		else
+			move_prefix(link, &rare);
 	}
 	return rare;
 }
 
-/* With a crowd of 0, rare prefixes are dropped. Their keys then count only for the parent. */
+/* With a crowd of 0, rare prefixes are dropped. */
 static void fold(struct prefix_tree *t, struct prefix *parent, const struct rarity *r,
 		 double mean_bytes)
 {
 	struct prefix *rare = take_rare(parent, r, mean_bytes);
 	bool has_rare = rare != NULL;
 
-	for (struct prefix *next; rare; rare = next) {
-		next = rare->next;
-		if (r->crowd > 0)
-			fold_into_id(t, rare);
-		discard(t, rare);
-	}
+	fold_list(t, rare, r->crowd > 0);
 	parent->has_folded |= has_rare;
 	for (struct prefix *p = parent->children; p; p = p->next)
 		fold(t, p, r, mean_bytes);
@@ -196,8 +207,45 @@ static void fold_all(struct prefix_tree *t, const struct rarity *r)
 			     (double)root->tally.all.bytes / (double)root->tally.all.keys);
 }
 
+static size_t word_bucket(const struct prefix *p)
+{
+	return mixed(hash_bytes(HASH_INIT, p->text, p->fixed)) % WORD_BUCKETS;
+}
+
+static bool precedes_common_word(const struct prefix *p, const size_t uses[static WORD_BUCKETS])
+{
+	for (const struct prefix *word = p->children; word; word = word->next)
+		if (uses[word_bucket(word)] > like_an_id.crowd)
+			return true;
+	return false;
+}
+
+/*
+ * Many small first words before the same second word are ids too, as in "acme:report:1". No row
+ * above them would show their sum.
+ */
+static void fold_tenants(struct prefix_tree *t, struct prefix *root)
+{
+	size_t uses[WORD_BUCKETS] = {0};
+	struct prefix *tenants = NULL;
+
+	for (const struct prefix *p = root->children; p; p = p->next)
+		for (const struct prefix *word = p->children; word; word = word->next)
+			uses[word_bucket(word)] += !word->is_id;
+	for (struct prefix **link = &root->children, *p; (p = *link);) {
+		if (is_plain_id(p) || !precedes_common_word(p, uses) ||
+		    (double)p->tally.all.bytes >= NOTABLE_SHARE * (double)root->tally.all.bytes)
+			link = &p->next;
+		else
+			move_prefix(link, &tenants);
+	}
+	fold_list(t, tenants, true);
+}
+
 void prefix_tree_finish(struct prefix_tree *t)
 {
+	for (struct prefix *root = t->roots; root; root = root->next)
+		fold_tenants(t, root);
 	fold_all(t, &like_an_id);
 }
 

@@ -11,7 +11,8 @@
 #include "base/hash_table.h"
 #include "features/memkeys/key_pattern.h"
 
-#define PREFIXES_MAX 32768 /* besides the roots */
+#define PREFIXES_MAX  32768 /* besides the roots */
+#define NOTABLE_SHARE 0.01  /* a prefix of that size gets a row of its own */
 
 enum ttl_state { TTL_UNREAD, TTL_NONE, TTL_SET };
 

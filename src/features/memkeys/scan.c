@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "app/app.h"
+#include "app/replies/last_replies.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/number.h"
@@ -11,11 +12,14 @@
 #include "features/memkeys/pace.h"
 #include "io/net/link_route.h"
 #include "io/net/resolver.h"
+#include "io/poll/watch.h"
 #include "io/redis/parse.h"
+#include "io/redis/resp.h"
 
-#define TIMEOUT_LEAST_MS 10000 /* a stall should slow the scan down, and not end it */
+#define TIMEOUT_LEAST_MS 10000              /* a stall should slow the scan down, and not end it */
+#define KEY_BYTES_MAX    (INT64_C(1) << 40) /* keeps the sums of a broken server in range */
+#define STALLED_FROM_MS  1000
 #define PINGS            3
-#define MEMORY_EACH_MS   2000
 #define REDRAW_EACH_MS   150
 
 /* A request's tag has its kind, and for a key the index in its batch. */
@@ -28,16 +32,17 @@ static const char *const permissions[KINDS] = {
 
 struct scan {
 	struct app *app;
-	struct scan_status status;
-	struct census *census;
+	struct scan_result *result;
+	struct census *census; /* of the result */
 	struct pace pace;
 	struct resolver *resolver;
 	struct credentials *credentials;
-	struct link *link, *master_link; /* NULL after the end */
+	struct link *link; /* NULL after the end */
 	ev_timer rest;
 	bool is_held;
+	bool awaits_memory; /* the INFO that was requested at the start */
 	size_t pending, pings;
-	int64_t sent_us, memory_asked_ms, drawn_ms;
+	int64_t sent_us, drawn_ms;
 	int selected_db;
 	size_t next_database;
 	struct key_batch measured, listed;
@@ -45,46 +50,33 @@ struct scan {
 	struct buf command;
 };
 
-const struct scan_status *scan_status(const struct scan *s)
+static bool is_active(const struct scan *s)
 {
-	return &s->status;
+	return s->result->stage <= SCAN_RUNNING;
 }
 
-const struct census *scan_census(const struct scan *s)
+/* A small scan can be complete before the master has answered. */
+bool scan_is_over(const struct scan *s)
 {
-	return s->census;
-}
-
-bool scan_is_active(const struct scan *s)
-{
-	return s->status.stage <= SCAN_RUNNING;
+	return s->result->stage == SCAN_STOPPED || (!is_active(s) && !s->awaits_memory);
 }
 
 /* --- the end ---------------------------------------------------------------------------------- */
 
-static void close_master_link(struct scan *s)
-{
-	link_free(s->master_link);
-	s->master_link = NULL;
-}
-
-/* A small scan can end before the master has answered, so that link may stay a moment longer. */
 static void end(struct scan *s, enum scan_stage stage)
 {
-	s->status.stage = stage;
+	s->result->stage = stage;
 	ev_timer_stop(s->app->loop, &s->rest);
 	link_free(s->link);
 	s->link = NULL;
-	if (stage == SCAN_STOPPED || s->census->memory.used > 0)
-		close_master_link(s);
 	app_redraw(s->app);
 }
 
 void scan_stop(struct scan *s, const char *reason)
 {
-	if (!scan_is_active(s))
+	if (!is_active(s))
 		return;
-	text_format(s->status.reason, sizeof(s->status.reason), "%s", reason);
+	text_format(s->result->reason, sizeof(s->result->reason), "%s", reason);
 	end(s, SCAN_STOPPED);
 }
 
@@ -95,7 +87,7 @@ static bool is_changing_roles(const struct scan *s)
 		const struct action *a = s->app->actions[i].action;
 
 		if (a && a->kind->changes_roles && a->stage != ACTION_NONE && !action_is_over(a) &&
-		    a->on.group_id == s->status.source.group_id)
+		    a->on.group_id == s->result->source.group_id)
 			return true;
 	}
 	return false;
@@ -110,7 +102,7 @@ static void stop_on_trouble(struct scan *s)
 	enum source_trouble trouble =
 	    is_changing_roles(s)
 		? SOURCE_FAILOVER
-		: scan_source_trouble(s->app->model, &s->status.source, app_now_ms(s->app));
+		: scan_source_trouble(s->app->model, &s->result->source, app_now_ms(s->app));
 
 	if (trouble != SOURCE_FINE)
 		scan_stop(s, reasons[trouble]);
@@ -130,10 +122,11 @@ static void ask_about_key(struct scan *s, enum request kind, const struct key_ba
 						 [TTL] = "*2\r\n$4\r\nPTTL\r\n",
 						 [LARGE_TTL] = "*2\r\n$4\r\nPTTL\r\n",
 						 [LARGE_TYPE] = "*2\r\n$4\r\nTYPE\r\n"};
+	const struct span name = key_batch_name(b, index);
 
 	buf_reset(&s->command);
 	buf_addstr(&s->command, heads[kind]);
-	key_batch_add_argument(b, index, &s->command);
+	resp_add_bulk(&s->command, name.at, name.len);
 	s->pending += link_ask_wire(s->link, s->command.data, s->command.len,
 				    (uint32_t)(index * KINDS + kind));
 }
@@ -163,9 +156,9 @@ static void ask_about_large_keys(struct scan *s)
 		s->large.database = k->database;
 		key_batch_add(&s->large, (struct span){k->name, k->len});
 		select_database(s, k->database);
-		if (!s->status.lacks_type)
+		if (!s->result->lacks_type)
 			ask_about_key(s, LARGE_TYPE, &s->large, s->large.count - 1);
-		if (!s->status.lacks_pttl && k->ttl == TTL_UNREAD)
+		if (!s->result->lacks_pttl && k->ttl == TTL_UNREAD)
 			ask_about_key(s, LARGE_TTL, &s->large, s->large.count - 1);
 	}
 }
@@ -175,7 +168,7 @@ static void ask_sizes(struct scan *s)
 	if (s->measured.count == 0)
 		return;
 	struct database *d = &s->census->databases[s->measured.database];
-	int64_t stride = s->status.lacks_pttl ? 0 : database_ttl_stride(d);
+	int64_t stride = s->result->lacks_pttl ? 0 : database_ttl_stride(d);
 
 	select_database(s, s->measured.database);
 	for (size_t i = 0; i < s->measured.count; i++, d->listed++) {
@@ -215,7 +208,7 @@ static void send_batch(struct scan *s)
 	const struct key_batch empty = s->measured;
 
 	stop_on_trouble(s);
-	if (!scan_is_active(s) || s->is_held)
+	if (!is_active(s) || s->is_held)
 		return;
 	s->measured = s->listed;
 	s->listed = empty;
@@ -242,11 +235,10 @@ static void end_batch(struct scan *s, int64_t recv_us)
 {
 	size_t keys = s->measured.count < s->listed.count ? s->measured.count : s->listed.count;
 
-	s->status.replica_lags = scan_source_lags(s->app->model, &s->status.source);
+	s->result->replica_lags = scan_source_lags(s->app->model, &s->result->source);
 	int64_t rest_us =
-	    pace_after_batch(&s->pace, keys, recv_us - s->sent_us, s->status.replica_lags);
+	    pace_after_batch(&s->pace, keys, recv_us - s->sent_us, s->result->replica_lags);
 
-	s->status.is_slowed = pace_is_slowed(&s->pace);
 	count_measured(s);
 	ev_now_update(s->app->loop);
 	ev_timer_set(&s->rest, (double)max_i64(0, recv_us + rest_us - clock_mono_us()) / 1e6, 0);
@@ -260,7 +252,7 @@ static void continue_start(struct scan *s)
 		ask(s, PING, 1, (const char *const[]){"PING"});
 		return;
 	}
-	s->status.stage = SCAN_RUNNING;
+	s->result->stage = SCAN_RUNNING;
 	send_batch(s);
 }
 
@@ -278,9 +270,9 @@ static void stop_for_permission(struct scan *s, const char *permission)
 static void take_refusal(struct scan *s, enum request kind, const struct reply *r)
 {
 	if (kind == TTL || kind == LARGE_TTL)
-		s->status.lacks_pttl = true;
+		s->result->lacks_pttl = true;
 	else if (kind == LARGE_TYPE)
-		s->status.lacks_type = true;
+		s->result->lacks_type = true;
 	else if (kind == USAGE && strstr(r->str, "permissions to access"))
 		stop_for_permission(s, "read access to all keys (%R~*, or ~* before 7.0)");
 	else
@@ -299,7 +291,7 @@ static void take_error(struct scan *s, enum request kind, const struct reply *r)
 	char text[SENTENCE_BYTES];
 
 	if (kind >= USAGE && is_redirection(r)) {
-		s->status.redirected_keys += kind == USAGE;
+		s->result->redirected_keys += kind == USAGE;
 		return;
 	}
 	if (kind == PING) /* a master that cannot save refuses PING, and still reads */
@@ -339,7 +331,7 @@ static void take_reply(struct scan *s, enum request kind, size_t index, const st
 	if (r->type == REPLY_ERROR)
 		take_error(s, kind, r);
 	else if (kind == USAGE && r->type == REPLY_INTEGER)
-		key_batch_set_bytes(&s->measured, index, r->integer);
+		s->measured.keys[index].bytes = clamp(r->integer, 0, KEY_BYTES_MAX);
 	else if (kind == TTL)
 		s->measured.keys[index].ttl = ttl_of(r);
 	else if (kind == LARGE_TYPE || kind == LARGE_TTL)
@@ -366,9 +358,9 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	if (tag == PING)
 		pace_note_ping(&s->pace, recv_us - sent_us);
 	take_reply(s, (enum request)(tag % KINDS), tag / KINDS, reply);
-	if (--s->pending > 0 || !scan_is_active(s))
+	if (--s->pending > 0 || !is_active(s))
 		return;
-	if (s->status.stage == SCAN_STARTING)
+	if (s->result->stage == SCAN_STARTING)
 		continue_start(s);
 	else
 		end_batch(s, recv_us);
@@ -378,7 +370,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 		     const char *reason, void *owner)
 {
 	struct scan *s = owner;
-	const struct scan_source *source = &s->status.source;
+	const struct scan_source *source = &s->result->source;
 
 	(void)l, (void)error;
 	if (state >= LINK_FAILED)
@@ -390,104 +382,71 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	ask(s, KEYSPACE, 2, (const char *const[]){"INFO", "keyspace"});
 }
 
-/* --- the master's memory ---------------------------------------------------------------------- */
-
-static void ask_memory(struct scan *s)
-{
-	if (s->master_link && !link_has_pending(s->master_link, ASK_ACTION) &&
-	    link_ask_argv(s->master_link, 2, (const char *const[]){"INFO", "memory"}, 0))
-		s->memory_asked_ms = clock_mono_ms();
-}
-
-static void give_up_memory(struct scan *s, const char *why)
-{
-	text_clean(s->status.master_error, sizeof(s->status.master_error), why, strlen(why));
-	close_master_link(s);
-	app_redraw(s->app);
-}
-
-static void on_memory(struct link *l, enum question q, const char *arg, uint32_t tag,
-		      const struct reply *reply, enum answer failure, int64_t sent_us,
-		      int64_t recv_us, void *owner)
-{
-	struct scan *s = owner;
-
-	(void)l, (void)q, (void)arg, (void)tag, (void)failure, (void)sent_us, (void)recv_us;
-	if (!reply || reply->type != REPLY_STRING) {
-		give_up_memory(s, reply && reply->str ? reply->str : "no reply");
-		return;
-	}
-	s->census->memory = memory_info_parse((struct span){reply->str, reply->len});
-	if (!scan_is_active(s))
-		close_master_link(s);
-	app_redraw(s->app);
-}
-
-static void on_master_state(struct link *l, enum link_state state, enum server_error error,
-			    const char *reason, void *owner)
-{
-	(void)l, (void)error;
-	if (state == LINK_UP)
-		ask_memory(owner);
-	else if (state >= LINK_FAILED)
-		give_up_memory(owner, reason ? reason : "the connection was lost");
-}
-
 /* --- life ------------------------------------------------------------------------------------- */
 
 static const char *master_name(void *owner)
 {
 	const struct scan *s = owner;
-	const struct group *g = model_group(s->app->model, s->status.source.group_id);
+	const struct group *g = model_group(s->app->model, s->result->source.group_id);
 
 	return g && g->name[0] ? g->name : NULL;
 }
 
-static struct link_config route_to(struct scan *s, uint32_t node_id)
+static void open_link(struct scan *s)
 {
 	const struct app *app = s->app;
-	struct link_config config = {.loop = app->loop,
-				     .resolver = s->resolver,
-				     .timeout_ms =
-					 max_i64(TIMEOUT_LEAST_MS, app->options->timeout_ms),
-				     .callbacks.master = master_name,
-				     .owner = s};
 
-	link_route_data_node(app->model, model_node(app->model, node_id), app->network->profiles,
-			     app->network->count, &config);
-	return config;
+	s->resolver = resolver_new(app->loop);
+	struct link_config config = {
+	    .loop = app->loop,
+	    .resolver = s->resolver,
+	    .timeout_ms = max_i64(TIMEOUT_LEAST_MS, app->options->timeout_ms),
+	    .is_bulk = true,
+	    .keeps_lists_intact = true,
+	    .callbacks = {.state = on_state, .reply = on_reply, .master = master_name},
+	    .owner = s};
+
+	link_route_data_node(app->model, model_node(app->model, s->result->source.node_id),
+			     app->network->profiles, app->network->count, &config);
+	s->credentials = config.credentials;
+	s->link = link_new(&config);
 }
 
-static void open_links(struct scan *s)
+/* The model lacks most parts of the memory, so they come from the text of the last poll. */
+static void note_memory(struct scan *s)
 {
-	s->resolver = resolver_new(s->app->loop);
-	struct link_config keys = route_to(s, s->status.source.node_id);
-	struct link_config master = route_to(s, s->status.source.master_id);
+	struct reply_slot slot = {.node_id = s->result->source.master_id, .question = ASK_INFO};
 
-	keys.is_bulk = keys.keeps_lists_intact = true;
-	keys.callbacks.state = on_state;
-	keys.callbacks.reply = on_reply;
-	s->credentials = keys.credentials;
-	s->link = link_new(&keys);
-	master.callbacks.state = on_master_state;
-	master.callbacks.reply = on_memory;
-	s->master_link = link_new(&master);
+	app_want_full_info(s->app, slot.node_id);
+	last_replies_fill(s->app->last_replies, &slot, INT64_MAX, NULL, NULL);
+	if (slot.last.text && slot.last.at_ms >= s->result->started_ms) {
+		s->census->memory =
+		    memory_info_parse((struct span){slot.last.text, strlen(slot.last.text)});
+		if (s->awaits_memory)
+			app_redraw(s->app);
+		s->awaits_memory = false;
+	}
+	free(slot.last.text);
 }
 
-struct scan *scan_start(struct app *app, const struct group *g)
+struct scan *scan_start(struct app *app, const struct group *g, struct scan_result *result)
 {
 	struct scan *s = mem_alloc(sizeof(*s));
 	const struct scan_source source = scan_source_choose(app->model, g);
 
 	s->app = app;
-	s->status = (struct scan_status){.source = source, .started_ms = app_now_ms(app)};
+	s->result = result;
 	s->census = census_new(scan_source_slots(app->model, &source));
+	*result = (struct scan_result){
+	    .census = s->census, .source = source, .started_ms = app_now_ms(app)};
 	s->pace = pace_start(source.node_id == source.master_id);
 	ev_timer_init(&s->rest, on_rested, 0, 0);
 	s->rest.data = s;
 	stop_on_trouble(s);
-	if (scan_is_active(s))
-		open_links(s);
+	if (is_active(s)) {
+		s->awaits_memory = watch_request_reply(app->watch, source.master_id, ASK_INFO, "");
+		open_link(s);
+	}
 	return s;
 }
 
@@ -495,13 +454,15 @@ void scan_tick(struct scan *s, bool is_held)
 {
 	int64_t now_ms = clock_mono_ms();
 
-	if (scan_is_active(s))
+	if (is_active(s))
 		stop_on_trouble(s);
+	if (!scan_is_over(s) && !is_held)
+		note_memory(s);
 	s->is_held = is_held;
-	if (s->status.stage != SCAN_RUNNING || is_held)
+	if (s->result->stage != SCAN_RUNNING || is_held)
 		return;
-	if (now_ms - s->memory_asked_ms >= MEMORY_EACH_MS)
-		ask_memory(s);
+	s->result->is_slowed =
+	    pace_is_slowed(&s->pace) || link_waits_ms(s->link) >= STALLED_FROM_MS;
 	if (now_ms - s->drawn_ms >= REDRAW_EACH_MS && !s->app->options->low_bandwidth) {
 		s->drawn_ms = now_ms;
 		app_redraw(s->app);
@@ -515,13 +476,11 @@ void scan_free(struct scan *s)
 	if (!s)
 		return;
 	scan_stop(s, "");
-	close_master_link(s);
 	if (s->resolver)
 		resolver_free(s->resolver);
 	key_batch_free(&s->measured);
 	key_batch_free(&s->listed);
 	key_batch_free(&s->large);
 	buf_free(&s->command);
-	census_free(s->census);
 	free(s);
 }

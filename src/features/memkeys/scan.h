@@ -14,26 +14,24 @@ struct scan;
 
 enum scan_stage { SCAN_STARTING, SCAN_RUNNING, SCAN_COMPLETE, SCAN_STOPPED };
 
-struct scan_status {
+struct scan_result {
+	struct census *census; /* owned; NULL: there was no scan */
 	enum scan_stage stage;
 	struct scan_source source;
 	int64_t started_ms;
 	int64_t redirected_keys; /* whose slot is moving, or belongs to another shard */
 	bool is_slowed, replica_lags;
-	char reason[SENTENCE_BYTES];       /* for SCAN_STOPPED */
-	char master_error[SENTENCE_BYTES]; /* why the master's memory is unknown; or "" */
-	bool lacks_pttl, lacks_type;       /* permissions that the scan can do without */
+	bool lacks_pttl, lacks_type; /* permissions that the scan can do without */
+	char reason[SENTENCE_BYTES]; /* for SCAN_STOPPED */
 };
 
-struct scan *scan_start(struct app *app, const struct group *g);
+/* Overwrites *result, and updates it until scan_free. */
+struct scan *scan_start(struct app *app, const struct group *g, struct scan_result *result);
 /* Does nothing if the scan has ended. */
 void scan_stop(struct scan *s, const char *reason);
 /* Call several times a second. A held scan sends nothing. */
 void scan_tick(struct scan *s, bool is_held);
 void scan_free(struct scan *s); /* accepts NULL */
-
-const struct scan_status *scan_status(const struct scan *s);
-const struct census *scan_census(const struct scan *s);
-bool scan_is_active(const struct scan *s);
+bool scan_is_over(const struct scan *s);
 
 #endif

@@ -24,8 +24,8 @@ const char *summary_bytes(double bytes, bool is_exact, char out[static UNITS_BYT
 void summary_title(const struct memkeys *mk, const struct view_context *c,
 		   char out[static SENTENCE_BYTES])
 {
-	const struct memory_info *memory = &scan_census(mk->scan)->memory;
-	const struct group *g = model_group(c->live_model, scan_status(mk->scan)->source.group_id);
+	const struct memory_info *memory = &mk->latest.census->memory;
+	const struct group *g = model_group(c->live_model, mk->latest.source.group_id);
 	char name[FULL_NAME_BYTES], bytes[UNITS_BYTES];
 
 	out[0] = '\0';
@@ -45,8 +45,8 @@ void summary_title(const struct memkeys *mk, const struct view_context *c,
 
 static void describe_progress(const struct memkeys *mk, char out[static SENTENCE_BYTES])
 {
-	const struct scan_status *s = scan_status(mk->scan);
-	const struct census *census = scan_census(mk->scan);
+	const struct scan_result *s = &mk->latest;
+	const struct census *census = mk->latest.census;
 	int percent = census->database_count > 0 ? census_percent(census) : 0;
 
 	if (s->stage == SCAN_STARTING)
@@ -56,7 +56,7 @@ static void describe_progress(const struct memkeys *mk, char out[static SENTENCE
 	else if (s->stage == SCAN_RUNNING)
 		text_format(out, SENTENCE_BYTES, "%s%d %% scanned, estimated",
 			    percent < 1 ? "<" : "", max_int(1, percent));
-	else if (census_explain(census).keys.keys > 0)
+	else if (census->largest_count > 0)
 		text_format(out, SENTENCE_BYTES, "stopped at %d %%, estimated: %s", percent,
 			    s->reason);
 	else
@@ -68,7 +68,7 @@ static void describe_progress(const struct memkeys *mk, char out[static SENTENCE
 
 static int draw_state(const struct memkeys *mk, const struct view_context *c, const struct pane *p)
 {
-	const struct scan_status *s = scan_status(mk->scan);
+	const struct scan_result *s = &mk->latest;
 	const struct node *n = model_node(c->live_model, s->source.node_id);
 	char text[2 * SENTENCE_BYTES], number[UNITS_BYTES];
 
@@ -77,10 +77,9 @@ static int draw_state(const struct memkeys *mk, const struct view_context *c, co
 		text_append(text, sizeof(text), "; source: %s %s",
 			    n->id == s->source.master_id ? "master" : "replica",
 			    node_short_name(c->live_model, n));
-	if (mk->earlier)
-		text_append(
-		    text, sizeof(text), "; growth in %s",
-		    units_age(s->started_ms - scan_status(mk->earlier)->started_ms, number));
+	if (mk->earlier.census)
+		text_append(text, sizeof(text), "; growth in %s",
+			    units_age(s->started_ms - mk->earlier.started_ms, number));
 	if (s->redirected_keys > 0)
 		text_append(text, sizeof(text), "; left out %s keys whose slots moved",
 			    units_count(s->redirected_keys, number));
@@ -88,8 +87,8 @@ static int draw_state(const struct memkeys *mk, const struct view_context *c, co
 		text_append(text, sizeof(text), "; TTLs need +pttl");
 	if (s->lacks_type)
 		text_append(text, sizeof(text), "; types need +type");
-	if (s->master_error[0])
-		text_append(text, sizeof(text), "; no INFO from the master: %s", s->master_error);
+	if (s->census->largest_count > 0 && s->census->memory.used == 0)
+		text_append(text, sizeof(text), "; no INFO from the master yet");
 	return text_wrap_draw(p, 0, 0, p->width, STATE_LINES,
 			      s->stage == SCAN_STOPPED ? STYLE_STRONG : STYLE_TEXT, text);
 }
@@ -136,11 +135,11 @@ static void draw_parts(struct flow *f, const struct census *census, bool is_comp
 
 int summary_draw(const struct memkeys *mk, const struct view_context *c, const struct pane *p)
 {
-	const struct census *census = scan_census(mk->scan);
-	bool is_complete = scan_status(mk->scan)->stage == SCAN_COMPLETE;
+	const struct census *census = mk->latest.census;
+	bool is_complete = mk->latest.stage == SCAN_COMPLETE;
 	struct flow f = {.pane = p, .y = draw_state(mk, c, p)};
 
-	if (!is_complete && census_explain(census).keys.keys == 0)
+	if (!is_complete && census->largest_count == 0)
 		return f.y;
 	draw_parts(&f, census, is_complete);
 	return f.y + 1;

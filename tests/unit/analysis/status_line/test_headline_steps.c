@@ -158,7 +158,7 @@ static void full_memory_advises_raising_maxmemory(void **state)
 	    "standalone", 1);
 	assert_has(rendered(&w, true), "NO WRITES | 21001 refuses writes");
 	assert_has(rendered(&w, true), "out of memory (maxmemory 977 kB, noeviction) | writes fail "
-				       "| 21001: raise maxmemory, or press f");
+				       "| 21001: see :memkeys, then raise maxmemory, or press f");
 	world_end(&w);
 }
 

@@ -109,6 +109,24 @@ static void the_first_row_names_the_cause(void **state)
 	}
 }
 
+static void many_small_tenants_are_summed(void **state)
+{
+	struct census *c = census_of("db0:keys=13010,expires=0", 0);
+
+	(void)state;
+	add_keys(c, "shop&&:report:%%%%", 10000, 100);
+	add_keys(c, "acme:report:%%%%", 1000, 100);
+	add_keys(c, "lock:%%%%", 2000, 100);
+	add_keys(c, "billing:plan:%%%%", 10, 100);
+	finish(c);
+	assert_string_equal(rows.items[0].name, "<id>:report:*");
+	assert_int_equal(rows.items[0].size.keys, 10000);
+	assert_true(rows.items[0].size.is_exact);
+	assert_int_equal(row_named("acme:report:*")->size.keys, 1000);
+	assert_int_equal(row_named("billing:plan:*")->size.keys, 10);
+	census_free(c);
+}
+
 static void a_prefix_opens_into_its_parts(void **state)
 {
 	struct census *c = census_of("db0:keys=401,expires=0", 0);
@@ -297,6 +315,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_first_row_names_the_cause),
+	    cmocka_unit_test(many_small_tenants_are_summed),
 	    cmocka_unit_test(a_prefix_opens_into_its_parts),
 	    cmocka_unit_test(a_large_key_has_its_ttl_beside_longer_names),
 	    cmocka_unit_test(the_tree_is_bounded_and_keeps_what_is_large),
