@@ -120,7 +120,7 @@ static void every_headline_template_expands(void **state)
 	(void)state;
 	for (enum headline_sentence_id id = LINE_PROBLEM + 1; id < LINE_COUNT; id++)
 		assert_true(format_line(&w, id)[0] != '\0');
-	assert_string_equal(format_line(&w, LINE_MASTERS_WELL), "all 12 masters are up");
+	assert_string_equal(format_line(&w, LINE_MASTERS_WELL), "all 12 masters of X are up");
 	assert_string_equal(format_line(&w, LINE_REPLICAS_ACT),
 			    "12 of 30 masters are down, on host X");
 	assert_string_equal(format_line(&w, LINE_CLUSTER_GONE),

@@ -240,7 +240,7 @@ static void change_to_wrong_announced_port_is_reported(void **state)
 	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7009, "myself,", "", 1, " 0-5460"));
 	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7009, 100, CUT_OFF);
 	infof(&w, master, INFO_HEAD "role:master\r\nconnected_slaves:0\r\n", "cluster", 7001);
-	assert_has(line_of(&w).text, "master 7009 is up, but its replica does not reach it");
+	assert_has(line_of(&w).text, "answers at 127.0.0.1:7001, but announces 127.0.0.1:7009");
 	assert_has(line_of(&w).todo, "cluster-announce-port");
 	assert_string_equal(line_of(&w).effect, "requests may fail");
 	world_end(&w);
@@ -258,8 +258,9 @@ static void wrong_announced_port_at_discovery_is_critical(void **state)
 	link_refused(&w, 7009);
 	link_up(&w, 7006);
 	info_replica_as(&w, id_at(&w, 7006), "cluster", 7006, HOST, 7009, 100, CUT_OFF);
-	assert_critical(&w, "CRITICAL", "master 7009 is up, but its replica does not reach it",
-			"cluster-announce-port");
+	assert_critical(&w, "CRITICAL",
+			"master 7009 runs, but is not reachable at the address that it announces",
+			"correct cluster-announce-ip or -port, or make 127.0.0.1:7009 reachable");
 	world_end(&w);
 }
 

@@ -93,6 +93,7 @@ static void a_replica_did_not_crash(void **state)
 {
 	struct world w = sentinel_world();
 	(void)state;
+	w.now += 2000; /* a role from the first poll may be that of a restart */
 	info_replica(&w, 21001, 21002, 5000);
 	message(&w, 26001, "+sdown", ABOUT_MASTER);
 	message(&w, 26001, "+odown", ABOUT_MASTER " #quorum 2/2");

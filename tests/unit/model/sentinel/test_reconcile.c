@@ -30,7 +30,8 @@ static void forgotten_replicas_advise_repoint(void **state)
 	s.w = world_new();
 	target(&s.w, 26001);
 	sim_run(&s, 2);
-	assert_critical(&s.w, "NO MASTER", "know no replica and no peer", "find the replicas");
+	assert_critical(&s.w, "NO MASTER", "monitor 21001, and have found no replica through it",
+			"find the replicas");
 	target(&s.w, 21003);
 	target(&s.w, 21002);
 	sim_run(&s, 2);
