@@ -352,7 +352,7 @@ static void describe_fix(const struct format_ctx *s, const struct plan_step *ste
 	write_fix(&brief, step, out->brief);
 	if (s->names && switchover_helps(s, step)) {
 		ADD(out->text, ", or press f to switch over");
-		ADD(out->brief, ", or switch over (f)");
+		out->alternative = ", or switch over (f)";
 	}
 	brief.with_todo = false;
 	problem_format(&brief, &step->about, SCOPE_NAME, NULL, out->reason, sizeof(out->reason));

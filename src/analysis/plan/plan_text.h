@@ -13,6 +13,7 @@
 struct plan_text {
 	char text[SENTENCE_BYTES];  /* "start 6380 as a replica of 6381", "do not start 6380 yet" */
 	char brief[SENTENCE_BYTES]; /* a short form of `text` */
+	const char *alternative;    /* follows `brief` if there is room; or NULL */
 	char line[SENTENCE_BYTES];  /* with a short reason, for the status line */
 	char reason[SENTENCE_BYTES]; /* "only its file has the data" */
 	char loss[SENTENCE_BYTES];   /* the data that the step discards */

@@ -50,6 +50,7 @@ struct headline {
 	int64_t since_ms;          /* when the reported condition began; 0: unknown */
 	/* Only the most urgent part of the advice; or "". */
 	char todo_brief[SENTENCE_BYTES];
+	const char *todo_alternative;    /* follows `todo_brief` if there is room; or NULL */
 	char hold[SENTENCE_BYTES];       /* what must not be done yet; or "" */
 	char hold_brief[SENTENCE_BYTES]; /* the same without its reason */
 	const char *ask;                 /* when to answer, such as "if gone, "; NULL: do not ask */
@@ -94,7 +95,7 @@ void headline_advise(const struct format_ctx *s, const struct deployment *d,
  */
 void headline_todo(const struct headline *h, const char *key_name, char *out, size_t size);
 /* The most variants of the advice that headline_todo_forms writes. */
-#define HEADLINE_FORMS      5
+#define HEADLINE_FORMS      6
 #define HEADLINE_TODO_BYTES SENTENCE_BYTES
 /* Writes the advice in variants of decreasing length. Returns their number. */
 size_t headline_todo_forms(const struct headline *h, const char *key_name,

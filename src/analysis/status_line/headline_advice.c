@@ -73,6 +73,7 @@ static void set_step(const struct format_ctx *s, const struct recovery_plan *pla
 	PUT(h->todo, "%s", s->names && text.line[0] ? text.line : text.text);
 	h->keeps_files = plan_step_keeps_files(step);
 	PUT(h->todo_brief, "%s%s", text.brief, h->keeps_files ? "; back up files first" : "");
+	h->todo_alternative = text.alternative;
 	h->waits = plan_step_waits(s->m, step);
 	h->promotes = step->kind == PLAN_PROMOTE;
 	h->names_dead = step->kind == PLAN_START ||
@@ -230,6 +231,12 @@ size_t headline_todo_forms(const struct headline *h, const char *key_name,
 	if (count == 0)
 		write_advice(h, key_name, h->todo, h->hold, out[count++], HEADLINE_TODO_BYTES);
 	count += write_asking(h, brief, "press !", h->hold_brief, out[count]);
+	if (h->todo_alternative) {
+		char both[SENTENCE_BYTES];
+
+		PUT(both, "%s%s", brief, h->todo_alternative);
+		write_advice(h, key_name, both, h->hold_brief, out[count++], HEADLINE_TODO_BYTES);
+	}
 	write_advice(h, key_name, brief, h->hold_brief, out[count++], HEADLINE_TODO_BYTES);
 	if (h->hold[0])
 		write_advice(h, key_name, brief, "", out[count++], HEADLINE_TODO_BYTES);
