@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/wrap.h"
 #include "analysis/health/peer_report.h"
@@ -341,7 +342,10 @@ static void addr_shorten(const char *addr, int columns, const char *mark, char *
 		text_tail(addr, columns, mark, out, size);
 		return;
 	}
-	while (text_width(tail) > columns / 2)
+	/* The port must not take the place of the host's end, where most hosts differ. */
+	int port_width = port && !strpbrk(addr, " /") ? text_width(port) : 0;
+
+	while (text_width(tail) > min_int((columns + port_width) / 2, columns - 1))
 		text_next(&tail);
 	snprintf(out, size, "%.*s%s%s", (int)text_fit(addr, columns - text_width(tail) - 1), addr,
 		 mark, tail);

@@ -229,6 +229,9 @@ static void test_long_address(void **state)
 	    {"[::1]:6379", "[::1]:6379", 10},
 	    {"10.0.0.1:6379", "10.0.0.1:6379", 15},
 	    {"10.0.0.1:6379", "~0.1:6379", 9},
+	    {"redis-a1:6420", "red~-a1:6420", 12},
+	    {"dc2-redis-cache:6420", "dc2~ache:6420", 13},
+	    {"192.168.100.201:6379", "192~.201:6379", 13},
 	    {"cluster redis-17.example.net:7000", "cluster~net:7000", 16},
 	    {"/var/run/redis/a-rather-long-name.sock", "/var/ru~ame.sock", 16},
 	};
