@@ -36,6 +36,8 @@ static struct prefix *insert(struct prefix_tree *t, uint64_t id, struct prefix *
 	p->next = *siblings;
 	*siblings = p;
 	HASH_ADD_BYHASHVALUE(hh, t->by_id, id, sizeof(p->id), (unsigned)(id >> 24), p);
+	/* uthash doubles whenever one chain is long, which recurs as prefixes come and go. */
+	p->hh.tbl->noexpand |= p->hh.tbl->num_buckets >= 2 * PREFIXES_MAX;
 	return p;
 }
 

@@ -77,7 +77,7 @@ static int draw_state(const struct memkeys *mk, const struct view_context *c, co
 		text_append(text, sizeof(text), "; source: %s %s",
 			    n->id == s->source.master_id ? "master" : "replica",
 			    node_short_name(c->live_model, n));
-	if (mk->earlier.census)
+	if (mk->earlier.census && s->census->largest_count > 0)
 		text_append(text, sizeof(text), "; growth in %s",
 			    units_age(s->started_ms - mk->earlier.started_ms, number));
 	if (s->redirected_keys > 0)

@@ -173,6 +173,7 @@ static void the_tree_is_bounded_and_keeps_what_is_large(void **state)
 		add_keys(c, "````````````````", 30, 100);
 		add_keys(c, "session:%%%%", 10, 1000);
 		assert_in_range(c->tree.count, 1, PREFIXES_MAX);
+		assert_in_range(c->tree.by_id->hh.tbl->num_buckets, 1, 2 * PREFIXES_MAX);
 	}
 	finish(c);
 	assert_string_equal(rows.items[0].name, "session:*");
