@@ -20,6 +20,7 @@
 /* A record of a failover may be opened this much later than the first node named the new master. */
 #define CLAIM_NEWS_MS 60000
 #define DEAD_ID_KEPT_MS 60000
+#define START_SLACK_MS 2000 /* uptimes are in whole seconds */
 
 /* --- claims on slots --------------------------------------------------------------------------- */
 
@@ -193,12 +194,30 @@ static bool is_taken(const struct model *m, const struct node *n, const struct e
 	       (other->is_target || (other->member != NULL && other->member->self_ms != 0));
 }
 
+/* A time of the observer's clock on ours; 0: not known. Its INFO says what time it is there (7.0+). */
+static int64_t observer_time(const struct node *observer, int64_t their_ms)
+{
+	if (their_ms <= 0 || observer->info_at_ms == 0 || observer->info.server_time_us <= 0)
+		return 0;
+	return observer->info_at_ms - (observer->info.server_time_us / 1000 - their_ms);
+}
+
+/* True if a peer has reached n at its address, and the observer has only the one in its nodes.conf.
+ * A node dates every pong to its own start. */
+static bool is_outdated(const struct node *n, const struct node *observer, const struct cluster_node_line *line)
+{
+	return !(line->flags & CFLAG_MYSELF) && !line->link_connected && n->member != NULL &&
+	       endpoint_equal(&n->member->peer_addr, &n->addr) &&
+	       observer_time(observer, line->pong_recv_ms) <= node_started_ms(observer) + START_SLACK_MS;
+}
+
 /* The node moved: its id is known, its address is new. */
-static void follow_address(struct model *m, struct node *n, const struct cluster_node_line *line)
+static void follow_address(struct model *m, struct node *n, const struct node *observer,
+			   const struct cluster_node_line *line)
 {
 	char text[ENDPOINT_TEXT_BYTES];
 	if (!endpoint_is_set(&line->addr) || endpoint_equal(&n->addr, &line->addr) ||
-	    is_taken(m, n, &line->addr))
+	    is_taken(m, n, &line->addr) || is_outdated(n, observer, line))
 		return;
 	/* A node that restarts elsewhere goes on listing the addresses in its nodes.conf, its own and its peers'. */
 	if ((line->flags & CFLAG_MYSELF || !line->link_connected) && !(n->is_target && endpoint_is_set(&n->dial)) &&
@@ -229,14 +248,6 @@ static void follow_address(struct model *m, struct node *n, const struct cluster
 	/* Rows are in the order of addresses, and a shard is called by its master's. */
 	deployment_get(m, n->deployment_id)->regroup = true;
 	m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY;
-}
-
-/* A time of the observer's clock on ours; 0: not known. Its INFO says what time it is there (7.0+). */
-static int64_t observer_time(const struct node *observer, int64_t their_ms)
-{
-	if (their_ms <= 0 || observer->info_at_ms == 0 || observer->info.server_time_us <= 0)
-		return 0;
-	return observer->info_at_ms - (observer->info.server_time_us / 1000 - their_ms);
 }
 
 /* A node that joined after a member's failure has never heard from it, and cannot date the failure. */
@@ -452,7 +463,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 			note_dead_id(m, d->cluster, line);
 			continue;
 		}
-		follow_address(m, member, line);
+		follow_address(m, member, n, line);
 		/* A node that the others forgot still lists itself. */
 		if (member != n || (is_last_running(m, f) && !n->was_reset))
 			member->claimed_ms = m->now_ms;

@@ -215,6 +215,7 @@ UNIT_TESTS += \
 	tests/unit/io/redis/test_reply \
 	tests/unit/io/redis/test_sentinel \
 	tests/unit/analysis/reach/test_causes \
+	tests/unit/analysis/reach/test_cluster_addresses \
 	tests/unit/analysis/reach/test_misdirected \
 	tests/unit/analysis/reach/test_partial_view \
 	tests/unit/analysis/remedy/test_leads \

@@ -2,10 +2,13 @@
 
 #include <string.h>
 
+#include "analysis/health/liveness.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "model/address.h"
 #include "model/cluster/cluster_state.h"
+
+#define ACK_AGE_S 2
 
 static const struct fail_claim *claim_of(const struct model *m, const struct node *by,
 					 const struct node *about)
@@ -93,11 +96,80 @@ const struct node *cluster_member_of_id(const struct model *m, const struct depl
 	return NULL;
 }
 
+static bool acknowledges(const struct info_replica *r)
+{
+	return strcmp(r->state, "online") == 0 && r->lag_s >= 0 && r->lag_s <= ACK_AGE_S;
+}
+
+/* Counts, because behind NAT the master lists its replicas at other addresses than the bus does. */
+static bool has_unknown_replica(const struct model *m, const struct node *master)
+{
+	size_t linked = 0, known = 0;
+
+	if (!master || !node_answers(master))
+		return false;
+	for (size_t i = 0; i < master->info.replica_count; i++)
+		linked += acknowledges(&master->info.replicas[i]);
+	FOR_EACH_NODE(n, m, master->deployment_id)
+		known += n->upstream_id == master->id && node_is_running(m, n);
+	return linked > known;
+}
+
+/* The peers also drop the address of a running node that announces another node's address. */
+static bool dead_id_may_run(const struct model *m, const struct deployment *d)
+{
+	const struct node *n = cluster_member_of_id(m, d, d->cluster->dead_id);
+
+	return (n && node_is_running(m, n)) ||
+	       has_unknown_replica(m, model_node(m, d->cluster->dead_id_master));
+}
+
+static bool is_listed_by_master(const struct model *m, const struct node *master,
+				const struct node *n)
+{
+	for (size_t i = 0; i < master->info.replica_count; i++)
+		if (node_is_at(m, n, &master->info.replicas[i].addr))
+			return true;
+	return false;
+}
+
+/* True if n is the only replica that its master does not list at its address. */
+static bool is_only_unlisted_replica(const struct model *m, const struct node *master,
+				     const struct node *n)
+{
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		if (other->upstream_id == master->id &&
+		    is_listed_by_master(m, master, other) == (other == n))
+			return false;
+	return true;
+}
+
+const struct endpoint *cluster_replica_source(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+	const struct endpoint *found = NULL;
+
+	if (!n->member || !node_is_unresponsive(n) || !master || !node_answers(master) ||
+	    !endpoint_equal(node_dial(master), &master->addr) ||
+	    !is_only_unlisted_replica(m, master, n))
+		return NULL;
+	for (size_t i = 0; i < master->info.replica_count; i++) {
+		const struct info_replica *r = &master->info.replicas[i];
+
+		if (!acknowledges(r) || model_find_node(m, n->deployment_id, &r->addr))
+			continue;
+		if (found)
+			return NULL;
+		found = &r->addr;
+	}
+	return found;
+}
+
 const char *cluster_dead_id(const struct model *m, const struct deployment *d)
 {
 	const struct cluster *c = d->cluster;
 
-	if (c && c->dead_id[0] != '\0')
+	if (c && c->dead_id[0] != '\0' && !dead_id_may_run(m, d))
 		FOR_EACH_NODE(n, m, d->id)
 			if (cluster_node_responds(n) && n->member->self_ms <= c->dead_id_ms)
 				return c->dead_id;

@@ -32,9 +32,15 @@ const struct node *cluster_member_of_id(const struct model *m, const struct depl
 					const char *id);
 /*
  * Returns the cluster node id of a stale entry in CLUSTER NODES; "" if there is none. An entry is
- * stale if its node has no address any more, or if another server now has that address.
+ * stale if its node has no address any more, or if another server now has that address. The id
+ * of a node that may be running is never stale.
  */
 const char *cluster_dead_id(const struct model *m, const struct deployment *d);
+/*
+ * Returns the address from which replica n replicates, if n does not answer at the other address
+ * that it announces; else NULL. A master's INFO ignores the cluster-announce settings.
+ */
+const struct endpoint *cluster_replica_source(const struct model *m, const struct node *n);
 /* Returns the node that must get CLUSTER MEET so that n, which may be NULL, joins d; or NULL. */
 const struct node *cluster_meet_seed(const struct model *m, const struct deployment *d,
 				     const struct node *n);

@@ -1,6 +1,9 @@
 /* Classifies a node that does not respond to redoubt. */
 #include "analysis/health/health_checks.h"
 
+#include <string.h>
+
+#include "analysis/cluster/node_listing.h"
 #include "model/failover/group_failover.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/availability.h"
@@ -53,6 +56,17 @@ static bool is_on_lost_host(const struct model *m, const struct node *n)
 	return cause && cause->kind <= ROOT_HOST_DOWN;
 }
 
+/* The bus has its own port, so the peers do not miss a cluster replica with a wrong client port. */
+static bool announces_closed_port(const struct model *m, const struct node *n)
+{
+	if (!node_is_out_of_reach(n) || node_presence(n) != PRESENCE_REFUSED ||
+	    model_is_seen_from_outside(m, n->deployment_id))
+		return false;
+	const struct endpoint *source = cluster_replica_source(m, n);
+
+	return source && strcmp(source->host, n->addr.host) == 0;
+}
+
 static void find_lost(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 		      struct problems *list)
 {
@@ -77,6 +91,8 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	else if (is_heard)
 		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
 		    (int64_t)alias_replicas_at(model_node(m, n->upstream_id), &n->addr);
+	else if (report.state == PEER_REPORT_UP && announces_closed_port(m, n))
+		problem_add(list, PROBLEM_HIDDEN, n, 0)->ready = READY_DOUBTFUL;
 	else if (obsolete != OBSOLETE_NO)
 		problem_add(list,
 			    obsolete == OBSOLETE_REPLACED ? PROBLEM_ENTRY_REPLACED

@@ -1,6 +1,9 @@
 /* The placeholders of problem texts and steps for wrong and outdated addresses. */
 #include "analysis/health/details_private.h"
 
+#include <string.h>
+
+#include "analysis/cluster/node_listing.h"
 #include "model/address.h"
 #include "model/announced.h"
 #include "model/known_server.h"
@@ -15,7 +18,12 @@ static void write_address(const struct detail *d, const struct endpoint *addr)
 /* Has a value if the node's own name is the address that it announces. */
 static void real_address(const struct detail *d)
 {
-	if (announced_difference_of(d->m, d->n) != ANNOUNCED_SAME && endpoint_is_set(&d->n->dial))
+	const struct endpoint *source = cluster_replica_source(d->m, d->n);
+
+	if (source)
+		write_address(d, source);
+	else if (announced_difference_of(d->m, d->n) != ANNOUNCED_SAME &&
+		 endpoint_is_set(&d->n->dial))
 		write_address(d, &d->n->dial);
 }
 
@@ -43,7 +51,12 @@ static void free_address(const struct detail *d)
 static void announce_setting(const struct detail *d)
 {
 	enum announced_difference difference = announced_difference_of(d->m, d->n);
+	const struct endpoint *source = cluster_replica_source(d->m, d->n);
 
+	if (source && source->port == d->n->addr.port)
+		difference = ANNOUNCED_OTHER_HOST;
+	else if (source && strcmp(source->host, d->n->addr.host) == 0)
+		difference = ANNOUNCED_OTHER_PORT;
 	WRITE(d, "%sannounce-%s",
 	      d->n->is_sentinel ? "sentinel "
 	      : d->n->member    ? "cluster-"

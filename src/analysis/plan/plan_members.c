@@ -280,7 +280,8 @@ static void plan_removal(struct chain c, const struct node *n)
 		if (n->is_target && !membership_is_ending(c.p->m, n))
 			chain_add(&c, STEP_REMOVE_TARGET, n, NULL);
 	} else if (n->member) {
-		if (n->member->fail_since_ms != 0 || !chain_is_ready(&c))
+		if (!node_is_running(c.p->m, n) &&
+		    (n->member->fail_since_ms != 0 || !chain_is_ready(&c)))
 			chain_add(&c, STEP_FORGET, n, NULL);
 	} else if (c.g && reset_can_remove(c.p->m, c.g, n, c.p->now_ms)) {
 		chain_add(&c, STEP_RESET, n, NULL);

@@ -369,8 +369,8 @@ bool reach_bus_is_lost(const struct model *m, const struct node *from, const str
 {
 	const struct cluster *c = model_deployment(m, to->deployment_id)->cluster;
 	bool is_lost = false;
-	const struct visitor v = {m,        to,   note_unexcused_loss,
-				  &is_lost, true, node_announces_wrong_address(m, to)};
+	/* A wrong announcement is no fault of the network, but no vote passes it either. */
+	const struct visitor v = {m, to, note_unexcused_loss, &is_lost, true, false};
 
 	for (size_t i = 0; c && to->member && i < c->report_count; i++)
 		if (c->reports[i].by == from->id && bus_report_ping(&c->reports[i], to->id))
