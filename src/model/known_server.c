@@ -148,6 +148,28 @@ void known_servers_remember(struct model *m)
 			node_get(m, n->id)->is_known_server = true;
 }
 
+/* A replica that restarts with a mistyped replicaof still loads the data of its real master. */
+static bool is_known_only_by_data(const struct model *m, const struct node *n)
+{
+	const struct node *replica;
+	bool found = false;
+
+	if (model_deployment(m, n->deployment_id)->kind != KIND_REPLICATION || n->is_target ||
+	    has_replied(n) || has_id(n) || n->lag_at_ms != 0)
+		return false;
+	for (size_t cursor = 0; (replica = next_follower(m, n, &cursor));) {
+		if (had_link(replica))
+			return false;
+		found |= may_hold_data(replica);
+	}
+	return found;
+}
+
+bool node_may_be_mistyped(const struct model *m, const struct node *n)
+{
+	return n && (node_is_mere_address(m, n) || is_known_only_by_data(m, n));
+}
+
 /* --- who names an address --------------------------------------------------------------------- */
 
 const struct node *node_named_as_master_by(const struct model *m, const struct node *n)

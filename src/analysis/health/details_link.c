@@ -93,10 +93,10 @@ static void not_responding(const struct detail *d)
 		WRITE(d, "not responding");
 }
 
-/* Has a value for a mere address that a member has as its master. */
+/* Has a value for an unconfirmed address that a member has as its master. */
 static void never_answered(const struct detail *d)
 {
-	if (node_is_mere_address(d->m, d->n) && node_named_as_master_by(d->m, d->n))
+	if (node_may_be_mistyped(d->m, d->n) && node_named_as_master_by(d->m, d->n))
 		WRITE(d, "has never answered");
 }
 

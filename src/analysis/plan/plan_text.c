@@ -475,7 +475,7 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 /* Any answer of the operator says that a server has that address. */
 static bool is_doubted(const struct model *m, const struct node *n)
 {
-	return node_is_mere_address(m, n) && node_is_unresponsive(n) && answer_of(n) == ANSWER_NONE;
+	return node_may_be_mistyped(m, n) && node_is_unresponsive(n) && answer_of(n) == ANSWER_NONE;
 }
 
 static bool takes_address_for_server(const struct plan_step *step)
