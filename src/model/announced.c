@@ -106,6 +106,15 @@ static bool may_be_own_host(const struct node *n, const struct endpoint *announc
 				 endpoint_is_numeric(announced) ? announced->host : resolved);
 }
 
+/* redoubt resolves no alias. Whether a second name works shows in the Sentinels' entries. */
+static bool is_second_name(const struct model *m, const struct node *n,
+			   const struct endpoint *announced)
+{
+	return model_deployment(m, n->deployment_id)->kind == KIND_SENTINEL &&
+	       !endpoint_is_numeric(announced) && !endpoint_is_numeric(&n->addr) &&
+	       alias_is_of(n, announced);
+}
+
 enum announced_difference announced_difference_of(const struct model *m, const struct node *n)
 {
 	const struct endpoint *announced = n && node_answers(n) ? announced_address_of(m, n) : NULL;
@@ -122,7 +131,9 @@ enum announced_difference announced_difference_of(const struct model *m, const s
 		return ANNOUNCED_OTHER_HOST;
 	if (announced->port != real->port)
 		return ANNOUNCED_OTHER_PORT;
-	return other_member_at(m, n, announced) ? ANNOUNCED_OTHER_HOST : ANNOUNCED_SAME;
+	if (other_member_at(m, n, announced) || is_second_name(m, n, announced))
+		return ANNOUNCED_OTHER_HOST;
+	return ANNOUNCED_SAME;
 }
 
 enum server_config announced_setting_of(const struct model *m, const struct node *n)
