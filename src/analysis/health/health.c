@@ -71,7 +71,8 @@ enum node_status node_status(const struct node *n)
 
 const char *group_status(const struct model *m, const struct group *g)
 {
-	if (failover_phase_is_running(&g->failover, model_now_ms(m)) && !group_leader_waits_in_vain(m, g, model_now_ms(m)))
+	if (failover_phase_is_running(&g->failover, model_now_ms(m)) && !group_leader_waits_in_vain(m, g, model_now_ms(m)) &&
+	    !group_leader_monitors_replica(g))
 		return "failover";
 	if (group_master_is_named(m, g) && group_odown_count(m, g) > 0)
 		return "odown";

@@ -101,10 +101,27 @@ bool sentinel_elects_in_vain(const struct model *m, const struct group *g,
 	return elects && group_cannot_elect(m, g);
 }
 
+/* A Sentinel flags a replica that it monitors as down, but finds no candidate through it. */
+static bool monitors_lone_replica(const struct sentinel_view *v)
+{
+	return v->facts.role_reported == ROLE_REPLICA && v->facts.num_slaves == 0;
+}
+
+bool group_leader_monitors_replica(const struct group *g)
+{
+	if (g->failover.selected_id != 0)
+		return false;
+	for (size_t i = 0; i < g->view_count; i++)
+		if (g->views[i].sentinel_id == g->failover.leader_id)
+			return monitors_lone_replica(&g->views[i]);
+	return false;
+}
+
 /* The events do not tell a forced failover from an election, but it leaves this phase at once. */
 static bool is_phase_futile(const struct model *m, const struct group *g)
 {
-	return g->failover.phase == PHASE_TRY && group_cannot_elect(m, g);
+	return (g->failover.phase == PHASE_TRY && group_cannot_elect(m, g)) ||
+	       group_leader_monitors_replica(g);
 }
 
 bool group_failover_running(const struct model *m, const struct group *g, int64_t now_ms)
@@ -121,7 +138,7 @@ bool group_failover_running(const struct model *m, const struct group *g, int64_
 		    f->leader_id == v->sentinel_id && (is_futile || v->at_ms < f->ended_ms);
 		if (!outdated && !v->is_foreign && reports_flag(m, v, SFLAG_FAILOVER_IN_PROGRESS) &&
 		    v->at_ms >= model_node(m, v->sentinel_id)->returned_ms &&
-		    !sentinel_elects_in_vain(m, g, v))
+		    !sentinel_elects_in_vain(m, g, v) && !monitors_lone_replica(v))
 			return true;
 	}
 	const struct node *master = model_node(m, g->master_id);

@@ -12,6 +12,8 @@ bool group_cannot_elect(const struct model *m, const struct group *g);
 /* True if that Sentinel holds an election that it cannot win. Meanwhile it answers INPROG. */
 bool sentinel_elects_in_vain(const struct model *m, const struct group *g,
 			     const struct sentinel_view *v);
+/* True if the leader of the last failover monitors a replica, and so has nothing to promote. */
+bool group_leader_monitors_replica(const struct group *g);
 /* True while a responding server runs a failover that it can still complete. */
 bool group_failover_running(const struct model *m, const struct group *g, int64_t now_ms);
 /*

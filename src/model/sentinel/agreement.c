@@ -243,7 +243,8 @@ bool agreement_is_switching(const struct model *m, const struct group *g, int64_
 			return true;
 	if (group_failover_running(m, g, now_ms))
 		return true;
-	return g->failover.ended_ms != 0 && now_ms - g->failover.ended_ms < SWITCH_SETTLES_MS;
+	return g->failover.ended_ms != 0 && now_ms - g->failover.ended_ms < SWITCH_SETTLES_MS &&
+	       !group_leader_monitors_replica(g);
 }
 
 /* Right after a switch the Sentinels name the new master one after the other, and the leader last, up to

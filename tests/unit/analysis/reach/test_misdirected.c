@@ -8,7 +8,9 @@
 #include "analysis/reach/edges.h"
 #include "analysis/reach/misdirected.h"
 #include "model/address.h"
+#include "model/alias.h"
 #include "model/announced.h"
+#include "model/failover/group_failover.h"
 #include "model/store.h"
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/told.h"
@@ -104,6 +106,53 @@ static void replica_announces_its_neighbour(void **state)
 	apply_config_reply(&w, 21002, "replica-announce-port", "21003");
 	assert_true(has_problem(&w, PROBLEM_HIDDEN));
 	assert_has(first_reason(&w), "127.0.0.1:21002 announces 127.0.0.1:21003");
+	world_end(&w);
+}
+
+/* The Sentinels still reach the replica by its former name, and list it under both. */
+static void replica_announces_a_second_name(void **state)
+{
+	struct world w = sentinel_world();
+	struct node *n = node_get(w.m, id_at(&w, 21002));
+	struct sentinel_view *v = &group_get(w.m, n->group_id)->views[0];
+	const struct endpoint second = at_host("db8", 21002);
+
+	(void)state;
+	n->addr = at_host("db2", 21002);
+	alias_add(w.m, n, &second);
+	w.now += 1000;
+	info_master(
+	    &w, 21001, 5000,
+	    "slave0:ip=db8,port=21002,state=online,offset=5000,lag=0\r\n" LISTED(1, 21003, 5000));
+	n->config[CONFIG_REPLICA_ANNOUNCE_IP] = 1;
+	v->facts.num_slaves = 2;
+	assert_false(has_problem(&w, PROBLEM_HIDDEN));
+	v->facts.num_slaves = 3;
+	assert_true(has_problem(&w, PROBLEM_HIDDEN));
+	assert_has(first_reason(&w), "db2:21002 announces db8:21002");
+	world_end(&w);
+}
+
+static void sentinels_that_monitor_a_replica_run_no_failover(void **state)
+{
+	struct sentinel_instance f = instance("mymaster", 21002, SFLAG_MASTER | SFLAG_S_DOWN);
+	struct world w = sentinel_world();
+	static const char *const events[] = {"+try-failover", "+elected-leader",
+					     "+failover-state-select-slave",
+					     "-failover-abort-no-good-slave"};
+
+	(void)state;
+	f.role_reported = ROLE_REPLICA;
+	f.num_slaves = 0;
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26002), NULL, &f, 1);
+	f.flags |= SFLAG_O_DOWN | SFLAG_FAILOVER_IN_PROGRESS;
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26003), NULL, &f, 1);
+	for (size_t i = 0; i < sizeof(events) / sizeof(events[0]); i++) {
+		message(&w, 26003, events[i], "master mymaster " HOST " 21002");
+		tick(&w, 100);
+		assert_false(group_failover_running(w.m, group_of(&w, 21001), w.now));
+		assert_critical(&w, "SPLIT BRAIN", "replica", ":repoint");
+	}
 	world_end(&w);
 }
 
@@ -352,6 +401,8 @@ int main(void)
 	    cmocka_unit_test(replica_that_acknowledges_is_not_down),
 	    cmocka_unit_test(sentinel_that_sends_hellos_is_not_down),
 	    cmocka_unit_test(replica_announces_its_neighbour),
+	    cmocka_unit_test(replica_announces_a_second_name),
+	    cmocka_unit_test(sentinels_that_monitor_a_replica_run_no_failover),
 	    cmocka_unit_test(published_port_of_a_standalone_replica_is_no_fault),
 	    cmocka_unit_test(replica_that_nobody_has_reached_is_no_fault_of_the_network),
 	    cmocka_unit_test(redirections_to_a_borrowed_address_blame_no_client),
