@@ -45,13 +45,14 @@ static int compare_database(const void *db, const void *database)
 	return COMPARE(*(const int *)db, ((const struct database *)database)->size.db);
 }
 
-const struct database *census_database(const struct census *c, int db)
+static const struct database *census_database(const struct census *c, int db)
 {
 	return bsearch(&db, c->databases, c->database_count, sizeof(c->databases[0]),
 		       compare_database);
 }
 
-enum ttl_state database_ttl(const struct database *d)
+/* Returns the TTL that all its keys have, or TTL_UNREAD. */
+static enum ttl_state database_ttl(const struct database *d)
 {
 	if (d->size.expires == 0)
 		return TTL_NONE;

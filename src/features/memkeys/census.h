@@ -72,12 +72,9 @@ struct large_key *census_large_key(struct census *c, size_t database, struct spa
 bool census_is_complete(const struct census *c);
 /* Below 100 until the census is complete. */
 int census_percent(const struct census *c);
-const struct database *census_database(const struct census *c, int db);
 struct estimate census_estimate(const struct census *c, int db, const struct tally *t);
 struct explanation census_explain(const struct census *c);
 /* Returns of how many keys one is asked for its TTL; 0: INFO has answered that for all. */
 int64_t database_ttl_stride(const struct database *d);
-/* Returns the TTL that all its keys have, or TTL_UNREAD. */
-enum ttl_state database_ttl(const struct database *d);
 
 #endif

@@ -35,7 +35,7 @@ void memkeys_view_reset(struct view *v, struct memkeys *mk)
 {
 	memory_of(v)->mk = mk;
 	memory_of(v)->depth = 0;
-	view_set_filter(v, "");
+	v->stale = true;
 	list_forget(&v->list);
 }
 
@@ -45,17 +45,6 @@ static void memory_done(struct view *v)
 }
 
 /* --- rows ------------------------------------------------------------------------------------- */
-
-static void apply_filter(struct memory_view *mv)
-{
-	struct view *v = &mv->view;
-	size_t kept = 0;
-
-	for (size_t i = 0; i < mv->rows.count; i++)
-		if (filter_matches(v->filter, &v->filter_state, mv->rows.items[i].name, ""))
-			mv->rows.items[kept++] = mv->rows.items[i];
-	mv->rows.count = kept;
-}
 
 static void build_rows(struct memory_view *mv)
 {
@@ -70,7 +59,6 @@ static void build_rows(struct memory_view *mv)
 	/* A repeated scan may not have reached the open prefix yet. */
 	if (open || mv->depth == 0)
 		prefix_rows_build(&mv->rows, census, mv->mk->earlier.census, open);
-	apply_filter(mv);
 }
 
 static void memory_rebuild(struct view *v, const struct view_context *c)
@@ -314,14 +302,14 @@ static unsigned go_down(struct memory_view *mv)
 		return EFFECT_DONE;
 	mv->path[mv->depth].prefix_id = id;
 	mv->path[mv->depth++].row_id = mv->view.list.selected_id;
-	view_set_filter(&mv->view, "");
+	mv->view.stale = true;
 	list_forget(&mv->view.list);
 	return EFFECT_REDRAW;
 }
 
 static unsigned go_up(struct memory_view *mv)
 {
-	if (mv->depth == 0 || mv->view.filter[0])
+	if (mv->depth == 0)
 		return EFFECT_NONE;
 	mv->return_to = mv->path[--mv->depth].row_id;
 	mv->view.stale = true;
@@ -358,11 +346,10 @@ void memkeys_footer_draw(const struct view *v, const struct view_context *c, con
 	int x = 1;
 
 	pane_fill(p, STYLE_KEY_LABEL);
-	x = view_command_hint(p, x, c, CMD_BACK, mv->depth > 0 && !v->filter[0] ? "up" : "back");
+	x = view_command_hint(p, x, c, CMD_BACK, mv->depth > 0 ? "up" : "back");
 	if (prefix_to_open(mv) != 0)
 		x = view_command_hint(p, x, c, CMD_ENTER, "open");
 	x = view_command_hint(p, x, c, CMD_REFRESH, "scan again");
-	x = view_command_hint(p, x, c, CMD_FILTER, "filter");
 	x = view_command_hint(p, x, c, CMD_FREEZE, c->frozen ? "continue" : "pause");
 	x = view_command_hint(p, x, c, CMD_HELP, "help");
 	view_command_hint(p, x, c, CMD_QUIT, "quit");
@@ -373,7 +360,6 @@ const struct view_ops memkeys_view = {
     .title = "Memory",
     .topics = ~0u, /* the keys are not in the model, so any redraw may bring new ones */
     .state_size = sizeof(struct memory_view),
-    .uses_filter = true,
     .done = memory_done,
     .rebuild = memory_rebuild,
     .draw = memory_draw,
