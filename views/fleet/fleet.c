@@ -204,7 +204,7 @@ static void add_deployment(struct fleet *f, const struct view_context *c, const 
 	f->steady_rows += is_steady + server_rows(c, d);
 	widen_to(&f->table.badge_width, settings.label ? settings.label : "", settings.read_only ? 2 + !!settings.label : 0);
 	if (is_steady || d->kind == KIND_CLUSTER)
-		widen_to(&f->table.group_width, row.name, 0);
+		widen_to(is_steady ? &f->table.group_width : &f->table.deployment_width, row.name, 0);
 	if (is_folded(d))
 		widen_to(&f->table.server_width, "100 shards", 0);
 	if (is_steady || verdict.health > worst || (verdict.health != HEALTH_OK && verdict.lead.group_id == 0))

@@ -123,7 +123,9 @@ static void size_for_masters(struct server_table *s)
 	int badge = min_int(t->badge_width, s->width < 60 ? 2 : s->width / 10);
 	int room = max_int(room_for_names(s, badge), 2 * NAME_LEAST + 4);
 	int server = max_int(t->server_width, text_width(all_columns[PART_SERVER].title));
-	int name = min_int(max_int(t->group_width + 3, 8), max_int(room - server - 1, room / 2));
+	int needed = max_int(t->group_width + 3, 8),
+	    wanted = max_int(needed, t->deployment_width + 3);
+	int name = min_int(wanted, max_int(room - server - 1, min_int(needed, room / 2)));
 
 	s->columns[PART_NAME].title = t->owned ? "  slots" : "  master";
 	s->columns[PART_NAME].min_width = name;

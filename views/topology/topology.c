@@ -533,7 +533,7 @@ void topology_clear(struct topology *t)
 	t->count = t->view.list.pinned = 0;
 	arena_clear(&t->view.texts);
 	t->filled_all = t->has_word_rows = false;
-	t->name_width = t->group_width = t->server_width = t->badge_width = 0;
+	t->name_width = t->group_width = t->deployment_width = t->server_width = t->badge_width = 0;
 	t->weighed_id = 0;
 }
 

@@ -130,6 +130,7 @@ struct topology {
 	bool words_need_rows;
 	size_t word_rows;
 	int group_width, server_width, badge_width; /* the longest in a folded row */
+	int deployment_width; /* of a name that gets a row only in an incident */
 	/* Of the group that was asked for last. */
 	uint32_t weighed_id;
 	bool has_chance;

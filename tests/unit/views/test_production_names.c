@@ -142,11 +142,35 @@ static void no_problem_hides_its_advice(void **state)
 	assert_int_equal(hidden, 0);
 }
 
+static void a_step_with_the_limit_of_the_peers_is_not_cut(void **state)
+{
+	const struct host_set h = {{"redis-cache-a1", "redis-cache-b1", "redis-cache-c1"}};
+	struct world w = world_on_hosts(&h);
+
+	(void)state;
+	infof(&w, id_of(&w, h.names[0], 6379),
+	      INFO_HEAD "used_memory:42000000\r\nmaxmemory:41943040\r\n"
+			"maxmemory_policy:noeviction\r\nrole:master\r\nconnected_slaves:2\r\n"
+			"master_replid:%040d\r\nmaster_repl_offset:5000000\r\n",
+	      "standalone", 1, 1);
+	const struct view_context c = context(&w);
+	char *narrow = draw_dashboard(&c, 24, 80, false, "limit");
+	char *wide = draw_dashboard(&c, 24, 100, false, "limit");
+
+	assert_has(line_with(narrow, "to do:"), "raise maxmemory (no limit on the replicas)");
+	assert_lacks(line_with(narrow, "to do:"), "…");
+	assert_has(line_with(wide, "to do:"), "(no limit on the replicas), or switch over (f)");
+	free(narrow);
+	free(wide);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(servers_have_distinct_labels_and_lag_bars),
 	    cmocka_unit_test(no_problem_hides_its_advice),
+	    cmocka_unit_test(a_step_with_the_limit_of_the_peers_is_not_cut),
 	};
 
 	if (!setlocale(LC_ALL, "C.UTF-8"))
