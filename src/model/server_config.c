@@ -202,6 +202,9 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	case CONFIG_CLUSTER_ANNOUNCE_IP:
 	case CONFIG_CLUSTER_ANNOUNCE_PORT:
 		return announced_setting_of(m, n) == c;
+	case CONFIG_ANNOUNCE_BUS_PORT:
+	case CONFIG_CLUSTER_PORT:
+		return bus_port_is_in_doubt(m, n);
 	case CONFIG_VALIDITY_FACTOR:
 		return has_lost_its_master(n);
 	case CONFIG_SLOW_LOG_US:

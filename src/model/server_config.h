@@ -55,7 +55,9 @@
 	X(CONFIG_REPLICA_ANNOUNCE_IP, "replica-announce-ip", "", 0) /* 1: is set */                \
 	X(CONFIG_REPLICA_ANNOUNCE_PORT, "replica-announce-port", "", 0)                            \
 	X(CONFIG_CLUSTER_ANNOUNCE_IP, "cluster-announce-ip", "", 0) /* 1: is set */                \
-	X(CONFIG_CLUSTER_ANNOUNCE_PORT, "cluster-announce-port", "", 0)
+	X(CONFIG_CLUSTER_ANNOUNCE_PORT, "cluster-announce-port", "", 0)                            \
+	X(CONFIG_ANNOUNCE_BUS_PORT, "cluster-announce-bus-port", "", 0)                            \
+	X(CONFIG_CLUSTER_PORT, "cluster-port", "", 0) /* 7.0+ */
 
 #define X(id, name, part, standard) id,
 enum server_config { SERVER_CONFIG(X) CONFIG_COUNT };

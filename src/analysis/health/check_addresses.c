@@ -219,6 +219,8 @@ void find_address_problems(const struct model *m, const struct group *g, struct 
 			find_duplicate(m, g, n, list);
 		if (node_announces_wrong_address(m, n))
 			add_wrong_announcement(m, n, list);
+		else if (node_announces_wrong_bus_port(m, n))
+			problem_add(list, PROBLEM_HIDDEN, n, 0);
 		else if (address_has_moved(m, n))
 			problem_add_pair(list, PROBLEM_NODE_MOVED, n, n->member->sought_by);
 		else if (uses_old_upstream(m, n, master))

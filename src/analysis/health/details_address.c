@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "analysis/cluster/node_listing.h"
+#include "analysis/reach/misdirected.h"
 #include "model/address.h"
 #include "model/announced.h"
 #include "model/known_server.h"
@@ -27,9 +28,19 @@ static void real_address(const struct detail *d)
 		write_address(d, &d->n->dial);
 }
 
+static void write_bus_address(const struct detail *d)
+{
+	struct endpoint bus = d->n->member->own_addr;
+
+	bus.port = d->n->member->bus_port;
+	write_address(d, &bus);
+}
+
 static void wrong_address(const struct detail *d)
 {
-	if (announced_difference_of(d->m, d->n) != ANNOUNCED_SAME)
+	if (node_announces_wrong_bus_port(d->m, d->n))
+		write_bus_address(d);
+	else if (announced_difference_of(d->m, d->n) != ANNOUNCED_SAME)
 		write_address(d, announced_address_of(d->m, d->n));
 }
 
@@ -44,7 +55,9 @@ static void free_address(const struct detail *d)
 	const struct endpoint *announced =
 	    node_answers(d->n) ? announced_address_of(d->m, d->n) : NULL;
 
-	if (!announced_address_owner(d->m, d->n))
+	if (node_announces_wrong_bus_port(d->m, d->n))
+		write_bus_address(d);
+	else if (!announced_address_owner(d->m, d->n))
 		write_address(d, announced ? announced : &d->n->addr);
 }
 
@@ -53,6 +66,10 @@ static void announce_setting(const struct detail *d)
 	enum announced_difference difference = announced_difference_of(d->m, d->n);
 	const struct endpoint *source = cluster_replica_source(d->m, d->n);
 
+	if (node_announces_wrong_bus_port(d->m, d->n)) {
+		WRITE(d, "%s", server_config_name(CONFIG_ANNOUNCE_BUS_PORT));
+		return;
+	}
 	if (source && source->port == d->n->addr.port)
 		difference = ANNOUNCED_OTHER_HOST;
 	else if (source && strcmp(source->host, d->n->addr.host) == 0)

@@ -21,6 +21,7 @@
 #include "model/change.h"
 #include "model/address.h"
 #include "model/announced.h"
+#include "model/cluster/bus_reports.h"
 #include "model/phase.h"
 
 #define RATE_MS        800  /* two polls */
@@ -352,7 +353,8 @@ static enum health health_of(const struct model *m, const struct deployment *d, 
 /* Only the setting tells a wrong announcement from NAT, or from a fault of the network. */
 static bool awaits_announce_setting(const struct model *m, const struct node *n)
 {
-	enum server_config setting = announced_setting_of(m, n);
+	enum server_config setting =
+	    bus_port_is_in_doubt(m, n) ? CONFIG_ANNOUNCE_BUS_PORT : announced_setting_of(m, n);
 
 	return setting != CONFIG_COUNT && n->config[setting] == FACT_UNKNOWN &&
 	       n->config_refused == ERROR_NONE && n->info_at_ms - n->joined_ms < SUSPICION_MAX_MS;

@@ -155,6 +155,15 @@ bool node_announces_wrong_address(const struct model *m, const struct node *n)
 	       ((is_set || n->config_refused != ERROR_NONE) && sentinels_miss_replica(m, n));
 }
 
+bool node_announces_wrong_bus_port(const struct model *m, const struct node *n)
+{
+	int64_t announced = n->config[CONFIG_ANNOUNCE_BUS_PORT];
+
+	return announced > 0 && announced != n->config[CONFIG_CLUSTER_PORT] &&
+	       bus_port_is_in_doubt(m, n) && announced_difference_of(m, n) == ANNOUNCED_SAME &&
+	       unflagged_wait_ms(m, n) > OVERDUE_MS && reaches_all_peers(m, n);
+}
+
 /* The acknowledgement must be newer than redoubt's loss of the replica. */
 static bool still_acknowledges(const struct model *m, const struct node *n)
 {
@@ -181,7 +190,7 @@ bool node_is_listed_at_wrong_address(const struct model *m, const struct node *n
 	/* A Sentinel learns a replica's run id from its first reply. */
 	bool has_never_replied = !n->is_sentinel && !n->member && !n->run_id[0];
 
-	return node_announces_wrong_address(m, n) ||
+	return node_announces_wrong_address(m, n) || node_announces_wrong_bus_port(m, n) ||
 	       (has_never_replied && node_is_only_heard(m, n));
 }
 

@@ -9,6 +9,8 @@
 
 /* True if n answers redoubt at one address, and announces another at which it is not reached. */
 bool node_announces_wrong_address(const struct model *m, const struct node *n);
+/* True if n announces another bus port than it listens on, and its peers do not reach it there. */
+bool node_announces_wrong_bus_port(const struct model *m, const struct node *n);
 /*
  * True if n does not answer redoubt, but its peers still hear from it: a replica's acknowledgements,
  * a Sentinel's hello messages, or a cluster node's pings.

@@ -9,6 +9,8 @@
 #define WANTED_MS    3000
 #define OVERDUE_MS   5000
 #define AGE_MAX_MS   (INT64_C(1) << 40)
+/* From the client port to the default bus port (cluster.h:CLUSTER_PORT_INCR). */
+#define BUS_PORT_OFFSET 10000
 
 static int by_node(const void *a, const void *b)
 {
@@ -133,6 +135,24 @@ bool bus_report_is_overdue(const struct model *m, const struct node *n)
 	for (size_t i = 0; r && i < r->ping_count; i++)
 		if (!r->pings[i].is_flagged && r->at_ms - r->pings[i].sent_ms > OVERDUE_MS)
 			return true;
+	return false;
+}
+
+bool bus_port_is_in_doubt(const struct model *m, const struct node *n)
+{
+	const struct cluster_member *cm = n->member;
+
+	if (!cm || !node_answers(n) || cm->bus_port == 0 ||
+	    cm->bus_port == cm->own_addr.port + BUS_PORT_OFFSET)
+		return false;
+	const struct cluster *c = model_deployment(m, n->deployment_id)->cluster;
+
+	for (size_t i = 0; c && i < c->report_count; i++) {
+		const struct bus_ping *ping = bus_report_ping(&c->reports[i], n->id);
+
+		if (ping && ping->port == cm->bus_port)
+			return true;
+	}
 	return false;
 }
 

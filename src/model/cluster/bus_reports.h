@@ -18,6 +18,8 @@ const struct bus_report *bus_report_of(const struct model *m, const struct node 
 const struct bus_ping *bus_report_ping(const struct bus_report *r, uint32_t node_id);
 /* True if n has long waited for a peer that it has not flagged. */
 bool bus_report_is_overdue(const struct model *m, const struct node *n);
+/* True if n's bus port is not the default for its client port, and a peer waits for n there. */
+bool bus_port_is_in_doubt(const struct model *m, const struct node *n);
 /* True if a node has recently waited for a peer that answers redoubt, or has just timed out. Only then does the poller
  * request a report from every node. */
 bool bus_reports_are_wanted(const struct model *m, const struct deployment *d);

@@ -98,6 +98,31 @@ static void voter_at_a_wrong_address_gives_no_vote(void **state)
 	world_end(&w);
 }
 
+static bool blames_bus_setting(const char *address, const char *announced, const char *listens)
+{
+	struct world w = cluster_world();
+
+	third_master_is_missed_at(&w, address);
+	apply_config_reply(&w, 7003, "cluster-announce-bus-port", announced);
+	apply_config_reply(&w, 7003, "cluster-port", listens);
+	bool blames = strstr(printed_plan(&w), "cluster-announce-bus-port") != NULL;
+
+	assert_int_equal(strstr(printed_plan(&w), "bus port") == NULL, blames);
+	assert_int_equal(cluster_vote_obstacle(w.m, node_at(&w, 7004)), VOTES_UNREACHED);
+	world_end(&w);
+	return blames;
+}
+
+static void wrong_bus_port_differs_from_a_firewall(void **state)
+{
+	(void)state;
+	assert_true(blames_bus_setting(HOST ":7003@17019", "17019", "0"));
+	assert_true(blames_bus_setting(HOST ":7003@17019", "17019", NULL));
+	assert_false(blames_bus_setting(HOST ":7003@17019", "17019", "17019"));
+	assert_false(blames_bus_setting(HOST ":7003@17019", "0", "17019"));
+	assert_false(blames_bus_setting(HOST ":7003@17003", "17003", "0"));
+}
+
 /* The master lists its replica as `listed`, and the bus has it at port 7009, which is closed. */
 static struct world replica_at_closed_port(const char *listed)
 {
@@ -156,6 +181,7 @@ int main(void)
 	    cmocka_unit_test(id_of_a_responding_node_is_not_stale),
 	    cmocka_unit_test(id_is_not_stale_while_an_unknown_replica_acknowledges),
 	    cmocka_unit_test(voter_at_a_wrong_address_gives_no_vote),
+	    cmocka_unit_test(wrong_bus_port_differs_from_a_firewall),
 	    cmocka_unit_test(masters_info_has_the_real_address),
 	    cmocka_unit_test(old_nodes_conf_does_not_move_a_reached_node),
 	};
