@@ -125,6 +125,14 @@ static bool is_real_outage(const struct planner *p)
 	return false;
 }
 
+/* Contact is lost before a master's link times out. Until then, only its replicas seem to be gone. */
+static bool is_backup_for_overdue_master(const struct planner *p, const struct draft *draft)
+{
+	const struct node *master = model_node(p->m, draft->server.target_id);
+
+	return draft->server.form == STEP_BACK_UP_ISOLATED && master && node_answers(master);
+}
+
 /* The servers are probably fine. In case they are not, the best copies should return first. */
 static void keep_first_contacts(struct planner *p)
 {
@@ -136,6 +144,8 @@ static void keep_first_contacts(struct planner *p)
 		if (draft->server.form != HOLD_START && draft->server.form != HOLD_REBOOT &&
 		    draft->server.form != HOLD_CRASHED &&
 		    (!draft->is_first || !draft->server.has_own_data))
+			continue;
+		if (is_backup_for_overdue_master(p, draft))
 			continue;
 		draft->phase = PLAN_CLEANUP;
 		p->drafts[kept++] = draft;
