@@ -163,7 +163,7 @@ static void add_host_hint(const struct model *m, struct answer_dialog *a)
 	}
 	if (others > 0)
 		sheet_line_add(a->content, HEALTH_UNKNOWN, "whole host",
-			       "to include all its servers, type %s before the answer",
+			       "to answer for all its servers, type %s and then the answer",
 			       node_short_host(m, first));
 }
 

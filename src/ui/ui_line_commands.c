@@ -438,7 +438,7 @@ static const struct line_command line_commands[] = {
 	{ "deployment", "NAME", "go to a deployment", KEYS_ALWAYS, run_deployment, complete_deployment },
 	{ "filter", "TEXT", "filter rows; !TEXT inverts", KEYS_ALWAYS, run_filter, NULL },
 	{ "sort", "COLUMN", "sort by a column; repeat to reverse", KEYS_ALWAYS, run_sort, complete_sort },
-	{ "by", "WHAT", "group nodes, or set the slot map mode", KEYS_ALWAYS, run_by, complete_by },
+	{ "by", "WHAT", "group nodes by host, slots by load, etc.", KEYS_ALWAYS, run_by, complete_by },
 	{ "columns", "A,B,...", "choose the columns of the node table", KEYS_ALWAYS, run_columns, complete_columns },
 	{ "interval", "SECONDS", "set the poll interval", KEYS_LIVE, run_interval, NULL },
 	{ "theme", "NAME", "change the colour theme", KEYS_ALWAYS, ui_theme_set, complete_theme },

@@ -437,8 +437,9 @@ const struct rule rules[] = {
      .is_true = is_running},
     {"the link is up", IN_PANES, ROLE "link down", .is_true = is_unlinked},
     {"it can fail over", ANYWHERE | IN_DIALOG,
-     "no (automatic|further) failover|no replica is ready|@ [^@]*(cannot fail over|no failover)|; "
-     "no failover|unsafe|an unsynced replica",
+     "no (automatic|further) failover|no replica is ready|"
+     "@ [^@]*((cannot|can't|won't) fail over|no failover|not replaced if|no quorum to replace)|"
+     "; (no failover|(can't|won't) fail over)|unsafe|an unsynced replica",
      .is_true = cannot_fail_over},
     {"wrong delay", IN_PANES, "@ [^@]*# " FIGURES, .is_true = has_that_lag,
      .unless = "(for|down|lost|reachable|within|times in|risk in|\\+[0-9]) [~>]?# " FIGURES},

@@ -183,7 +183,7 @@ static const struct example {
     {hung, 0, 25, "a dead server is not shown", "WARNING\n\n│✖ node-1  replica  no answer 5 s"},
     {hung, 25, 0, "a dead server is not shown", "WARNING\n\n│◐ node-1  replica  link down"},
     {hung, 25, 0, "a dead server is not shown", "WARNING\n\n┌ Events\n│node-1 down"},
-    {day, 0, 125, "the missing failover is not shown", "X\n\n│◐ locks  node-0  no failover"},
+    {day, 0, 125, "the missing failover is not shown", "X\n\n│◐ locks  node-0  can't fail over"},
     {sentinel, 0, 75, "the new master is not named", "X\n\n│● node-1  master  up  new master"},
     {sentinel, 10, 75, "not a master", "X\n\n│● locks  node-1 new  1/2  ok  0 s"},
     {day, 0, 125, "the missing failover is not shown", "X\n\n│◐ locks  node-0  0/2  NO  -"},

@@ -45,8 +45,9 @@ static void named_by_add(struct agree_view *t, const struct view_context *c, con
 			return;
 		text_append(who, sizeof(who), "%s %s", who[0] ? "," : "", ADDR(c, g->views[i].sentinel_id));
 	}
-	agree_text_add(t, ABOUT_SPLIT, g->id, g->views[at].sentinel_id, STYLE_CRITICAL, -1, 2, "%s%s: master for%s",
-		       endpoint_format(master, addr), named && node_says_master(named) ? " (runs as master)" : "", who);
+	agree_text_add(t, ABOUT_SPLIT, g->id, g->views[at].sentinel_id, STYLE_CRITICAL, -1, 2, "%s%s is the master according to Sentinel%s%s",
+		       endpoint_format(master, addr), named && node_says_master(named) ? " (role:master)" : "",
+		       strchr(who, ',') ? "s" : "", who);
 }
 
 bool agree_awaits_demotion(const struct view_context *c, const struct group *g, const struct agreement *a)
@@ -282,7 +283,7 @@ static void silent_add(struct agree_view *t, const struct view_context *c, const
 				       "%s never answered: %s", ADDR(c, n->id), n->link.reason);
 		else
 			agree_text_add(t, ABOUT_DISSENT, g->id, n->id, STYLE_STALE, GLYPH_UNKNOWN, 0,
-				       "%s is silent, its last answer is %s old", ADDR(c, n->id), units_age(c->now_ms - v->at_ms, age));
+				       "%s last answered %s ago", ADDR(c, n->id), units_age(c->now_ms - v->at_ms, age));
 	}
 }
 

@@ -215,7 +215,7 @@ static void details(const struct load_row *row, const struct view_context *c, co
 	if (a->library[0])
 		load_line_add(out, "library", STYLE_TEXT, "%s", a->library);
 	load_line_add(out, "connections", STYLE_TEXT,
-		      "%lld, %lld of them unused; the newest is %s old, the oldest %s",
+		      "%lld open (%lld unused); the newest is %s old, the oldest %s",
 		      (long long)a->count, (long long)a->unused,
 		      units_age(a->youngest_s * 1000, newest),
 		      units_age(a->oldest_s * 1000, oldest));

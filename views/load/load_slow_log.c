@@ -141,8 +141,8 @@ static void details(const struct load_row *row, const struct view_context *c, co
 		      units_age(c->now_ms > call->at_ms ? c->now_ms - call->at_ms : 0, ago));
 	if (call->key_bytes > 0)
 		load_line_add(out, "key", STYLE_TEXT,
-			      "%s%s%lld bytes long; redoubt does not keep its name", call->key,
-			      call->key[0] ? "..., " : "", (long long)call->key_bytes);
+			      "%s%s(redoubt hides the full name, which has %lld bytes)", call->key,
+			      call->key[0] ? "... " : "", (long long)call->key_bytes);
 	load_line_add(out, "client", STYLE_TEXT, "%s at %s",
 		      call->client[0] ? call->client : "no name,", call->addr);
 }

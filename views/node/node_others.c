@@ -218,7 +218,7 @@ static void add_peer_views(struct node_facts *f, const struct deployment *d, con
 			continue;
 		shown++;
 		facts_add(f, "peers", facts_sentinel_flags_style(v->facts.flags),
-			  "%s: %s, hello %s ago", g->name,
+			  "%s: listed as %s, last hello %s ago", g->name,
 			  flags_text(sentinel_flags, v->facts.flags, flags),
 			  v->facts.last_hello_message_ms == FACT_UNKNOWN ? "?"
 			  : v->facts.last_hello_message_ms < HELLO_QUIET_MS
@@ -301,7 +301,7 @@ static void add_masters_word(struct node_facts *f, const struct view_context *c,
 
 		if (!node_is_at(c->model, n, &r->addr))
 			continue;
-		facts_add(f, "its master", STYLE_TEXT, "%s: %s, offset %lld%s",
+		facts_add(f, "its master", STYLE_TEXT, "%s lists it as %s, offset %lld%s",
 			  endpoint_format(&master->addr, by), r->state, (long long)r->offset,
 			  facts_ago(c, master->info_at_ms, old));
 		return;

@@ -210,8 +210,8 @@ static void draw_step(struct page *p, const struct problems_view *s, size_t row,
 
 		text[0] = (char)toupper((unsigned char)text[0]);
 		if (t.answers[i].answer == ANSWER_GONE && is_open)
-			text_append(text, SENTENCE_BYTES, " (press %sEnter, then Tab)",
-				    s->incident.is_pane ? "!, " : "");
+			text_append(text, SENTENCE_BYTES, " (press %s)",
+				    s->incident.is_pane ? "! to see how" : "Enter, then Tab");
 		draw_detail(p, STYLE_TEXT, "", text);
 	}
 }

@@ -21,7 +21,7 @@ static const struct {
     [MARK_WRITES_LOST] = {"writes lost", STYLE_CRITICAL},
     [MARK_WRITES_KEPT] = {"writes missing", STYLE_WARNING},
     [MARK_WRITE_STOP] = {NULL, STYLE_WARNING},
-    [MARK_NO_FAILOVER] = {"no failover", STYLE_WARNING},
+    [MARK_NO_FAILOVER] = {"can't fail over", STYLE_WARNING},
     [MARK_NEW_MASTER] = {NEW_MASTER, STYLE_STRONG},
     [MARK_SAME_NAME] = {"name used twice", STYLE_STRONG},
 };
@@ -35,12 +35,12 @@ static const char *explain_no_failover(const struct failover_state *failover)
 	case PROBLEM_CKQUORUM_FAILS:
 	case PROBLEM_VOTE_NEEDED:
 	case PROBLEM_VOTES_FEW:
-		return "no failover: no quorum";
+		return "can't fail over: no quorum";
 	case PROBLEM_SENTINELS_TILT:
-		return "no failover: TILT mode";
+		return "can't fail over: TILT mode";
 	case PROBLEM_NO_REPLICA:
 	case PROBLEM_REPLICAS_DOWN:
-		return "no failover: no replica";
+		return "can't fail over: no replica";
 	case PROBLEM_NO_HEALTHY_REPLICA:
 	case PROBLEM_NO_CANDIDATE:
 	case PROBLEM_NOT_PROMOTABLE:
@@ -48,7 +48,7 @@ static const char *explain_no_failover(const struct failover_state *failover)
 	case PROBLEM_NEXT_LOADS:
 	case PROBLEM_DISK_BARS:
 	case PROBLEM_REPLICAS_LATE:
-		return "no failover: no usable replica";
+		return "can't fail over: no usable replica";
 	default:
 		return NULL;
 	}
@@ -140,8 +140,8 @@ static const char *label_of(const struct master_marks *marks, enum master_mark m
 {
 	/* Another master may be failing over just now, so these must not deny that. */
 	static const char *const if_it_fails[] = {[LENGTH_FULL] =
-						      "no failover if it fails: no quorum",
-						  [LENGTH_MEDIUM] = "no failover if it fails",
+						      "no quorum to replace it if it fails",
+						  [LENGTH_MEDIUM] = "not replaced if it fails",
 						  [LENGTH_BRIEF] = "at risk"};
 
 	if (mark == MARK_NO_FAILOVER && marks->lacks_votes_if_it_fails)

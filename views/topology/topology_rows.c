@@ -305,7 +305,7 @@ static void say_reported(struct topo_row *row, const struct view_context *c, con
 }
 
 /* That it will cost a full resync is worth more than why it is behind, or does not answer:
- * "down 4 s, full resync when it reconnects: Connection refused". A link that is down comes first. */
+ * "down 4 s, full resync when it reconnects; Connection refused". A link that is down comes first. */
 static void fill_trouble(struct topo_row *row, const struct view_context *c, const struct node *n,
 			 const struct problems *list)
 {
@@ -338,7 +338,7 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	if (!resync || !row->silent || !brief)
 		say_problem(row, c, lead, lead->kind == PROBLEM_STALE ? brief : NULL);
 	else if (lead->kind != PROBLEM_SILENT)
-		row->state = arena_format(row->texts, "%s: %s", row->state, n->link.reason);
+		row->state = arena_format(row->texts, "%s; %s", row->state, n->link.reason);
 }
 
 static void fill_state(struct topo_row *row, const struct view_context *c, const struct node *n,

@@ -229,8 +229,8 @@ static void offer(struct sheet *s, const struct model *m, const struct change *c
 						       : "rewrite files";
 	if (s->needs_files_choice)
 		add_once(s, HEALTH_WARNING, "config files",
-			 "choose with Ctrl-F: if not rewritten, a restart undoes this change; if "
-			 "rewritten, a server may fail to start");
+			 "choose with Ctrl-F. Without a rewrite, a restart undoes this "
+			 "change. With one, a server may fail to start");
 }
 
 void config_files_offer(struct action *a, const struct model *m)

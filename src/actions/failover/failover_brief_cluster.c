@@ -104,7 +104,7 @@ static void add_mode_warning(struct action *a, const struct model *m, const stru
 	    "%s takes the slots without a vote. If %s still runs behind a partition, TWO MASTERS "
 	    "accept writes, and one side's are lost";
 	static const char force[] =
-	    "the master is not asked. Its unreplicated writes are lost, and so are those that it "
+	    "bypasses the master. Its unreplicated writes are lost, and so are those that it "
 	    "accepts until it learns of the failover";
 	const struct node *master = model_node(m, g->master_id);
 	char addr[ENDPOINT_TEXT_BYTES], old[ENDPOINT_TEXT_BYTES] = "the old master";

@@ -51,7 +51,7 @@ static void say_promoted(struct action *a, const struct model *m, const struct f
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "promoted", "not known: %s", f->text);
 	else if (f->eligible == 0 && waits_for_info(f))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "promoted",
-			       "none yet: wait up to 10 s until the Sentinel has polled the replicas, or it refuses with NOGOODSLAVE");
+			       "none yet: wait up to 10 s for the Sentinel to poll the replicas; until then it answers NOGOODSLAVE");
 	else if (f->eligible == 0)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "promoted",
 			       "none: no replica can be promoted, so the Sentinel will refuse with NOGOODSLAVE. Press Esc, then ! for the plan");
@@ -232,7 +232,7 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 			       resync);
 		return;
 	}
-	sheet_line_add(&a->sheet, verdict.health, "replica", "%s  %s at risk%s%s%s%s",
+	sheet_line_add(&a->sheet, verdict.health, "replica", "%s  lag %s%s%s%s%s",
 		       endpoint_format(&n->addr, addr), units_bytes(r->loss_bytes, bytes), priority,
 		       resync, verdict.text[0] != '\0' ? ", " : "", verdict.text);
 	/* In an outage every replica has lost its link. */
@@ -259,7 +259,7 @@ static void say_resync_after_writes(struct action *a, const struct forecast *f, 
 			       others ? "the others and the old master need" : "the old master needs");
 	else
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "resync",
-			       "%s a full resync, unless nothing is written for 1 to 3 s",
+			       "%s a full resync, unless clients write nothing for 1 to 3 s",
 			       others ? "the other replicas and the old master need" : "the old master needs");
 }
 

@@ -213,7 +213,7 @@ void cluster_switchover_describe(struct action *a, const struct model *m, const 
 		    endpoint_format(&master->addr, addr));
 		describe_client_errors(a, master, text);
 	} else if (why) {
-		snprintf(text, sizeof(text), "it cannot be avoided: %s", why);
+		snprintf(text, sizeof(text), "redoubt cannot prevent this error: %s", why);
 		describe_client_errors(a, model_node(m, g->master_id), text);
 	}
 }

@@ -19,7 +19,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_REBOOT] = "{who} restarted",
     [EVENT_ODOWN] = ("{who} is down: [{count} {Sentinel agrees|Sentinels agree}, {needed} "
 		     "needed|enough Sentinels agree]"),
-    [EVENT_ODOWN_OVER] = "{who} is no longer down by quorum",
+    [EVENT_ODOWN_OVER] = "{who} is no longer reported down by a quorum",
     [EVENT_NEW_EPOCH] = "a new {said}",
     [EVENT_TRY_FAILOVER] = "failover starts: {who} is to be replaced",
     [EVENT_FAILOVER_SELECT_SLAVE] = "choosing the replica to promote",

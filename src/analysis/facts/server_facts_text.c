@@ -89,7 +89,7 @@ char *server_fact_text(const struct format_ctx *s, const struct server_fact *f,
 	else if (f->kind == SERVER_FACT_EVICTIONS)
 		write_rate("evicts", "key", f->count, out);
 	else if (f->kind == SERVER_FACT_NO_DATA_NODE)
-		WRITE("has no listed data node on its host");
+		WRITE("no known data node runs on its host");
 	else
 		WRITE("never promoted");
 	return out;

@@ -89,9 +89,9 @@ OUTAGE(REPLACING, "FAILOVER", .topic = HEADLINE_CHANGE, .text = IS_DOWN,
        .note = "the Sentinels are promoting " NEXT, .adds_wait = true,
        .note_brief = "failover running")
 NO_MASTER(STUCK, .text = IS_DOWN "; no automatic failover: {said}",
-	  .brief = "no automatic failover: {said}", .shortest = IS_DOWN "; no failover")
+	  .brief = "no automatic failover: {said}", .shortest = IS_DOWN "; won't fail over")
 NO_MASTER(SHARD_STUCK, .text = IS_DOWN "; no automatic failover: {said}",
-	  .brief = IS_DOWN "; no failover: {said}", .shortest = IS_DOWN "; no failover")
+	  .brief = IS_DOWN "; won't fail over: {said}", .shortest = IS_DOWN "; won't fail over")
 NO_MASTER(OVERDUE, .text = IS_DOWN ", and its automatic failover is overdue",
 	  .brief = IS_DOWN "; failover overdue")
 NO_MASTER(DOWN, .brief = IS_DOWN, .more = "[; {said}]")
@@ -112,9 +112,9 @@ MASTERS(ALL_MAY_FAIL_OVER, .note_brief = "a failover may come" SOON)
 #define BLOCKED(id, why, briefly)                                                                  \
 	NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN why,                               \
 		  .shortest = "[{count} of {of}|{all}] masters are down" briefly)
-BLOCKED(REPLICAS_WAIT, ", and no replica is promoted automatically", "; no failover")
-BLOCKED(REPLICAS_NONE, ", and no replica can be promoted", "; no failover")
-BLOCKED(REPLICAS_SOME, ", {needed} without a promotable replica", "; no failover for {needed}")
+BLOCKED(REPLICAS_WAIT, ", and no replica is promoted automatically", "; won't fail over")
+BLOCKED(REPLICAS_NONE, ", and no replica can be promoted", "; won't fail over")
+BLOCKED(REPLICAS_SOME, ", {needed} without a promotable replica", "; {needed} won't fail over")
 
 /* --- redoubt seems to be the only one that has lost the master --- */
 
@@ -146,7 +146,7 @@ NO_ANSWER(HELD_UP, .brief = FROM, .more = ", likely because of {said}")
 CLUSTER(CLUSTER_DOWN, .text = REFUSED "[: " SLOTS "]", .brief = "[" SLOTS "|" REFUSED "]")
 CLUSTER(OWNER_FAILED, .text = REFUSED ": " SLOTS, .brief = "master {node} {said}")
 CLUSTER(CLUSTER_MENDS, .text = REFUSED, .note = "the cluster is electing a new master",
-	.adds_wait = true, .note_brief = "an election is due")
+	.adds_wait = true, .note_brief = "election pending")
 CLUSTER(CLUSTER_GONE, .counts_servers = true,
 	.text = REFUSED ": no answer from {count} of {of} servers{said}",
 	.brief = "{count} of {of} servers do not answer")

@@ -313,7 +313,7 @@ static void add_no_failover(struct headline_ctx *t)
 		headline_append(t, t->h->least, NULL, warning);
 	else if (t->h->keeps_files) /* a start is too long for the other forms */
 		headline_append(t, t->h->least, NULL,
-				is_unsafe ? "unsafe failover" : "no failover");
+				is_unsafe ? "unsafe failover" : "can't fail over");
 }
 
 /* --- the whole line --------------------------------------------------------------------------- */

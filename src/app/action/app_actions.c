@@ -35,7 +35,7 @@ const char *app_action_refusal(const struct app *app, const struct action_kind *
 			       const struct action_context *on, char out[SENTENCE_BYTES])
 {
 	if (app->replay != NULL)
-		return "a replay: no action is possible";
+		return "no action is possible in a replay";
 	/* Its picture must not have the name of a key. */
 	if (!kind->changes)
 		return kind->inquire != NULL && app->options->mode == RUN_DUMP ? "--dump sends nothing" : NULL;

@@ -132,8 +132,8 @@ static void send_confirmation(struct control_client *c, const struct give_back *
 	}
 	if (c->request == REQUEST_GIVE)
 		send_line(c, CONTROL_DIALOG,
-			  "Giving writes back can undo later commands. To save them to files "
-			  "instead, use --save.");
+			  "This replays the lost writes on the new master, which can undo newer "
+			  "commands. To save them to files instead, use --save.");
 	send_line(c, CONTROL_PROMPT, g->name);
 	mem_wipe_free(s, sizeof(*s));
 }

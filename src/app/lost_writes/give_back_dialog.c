@@ -154,7 +154,7 @@ static void add_plan(const struct give_back *g, struct sheet *out)
 		sheet_line_add(out, HEALTH_OK, "given", "%zu write%s before", g->before,
 			       plural(g->before));
 	if (t->writes[PLAN_LEAVE] > 0)
-		sheet_line_add(out, HEALTH_WARNING, "left to you", "%zu write%s on %zu key%s",
+		sheet_line_add(out, HEALTH_WARNING, "not replayed", "%zu write%s on %zu key%s",
 			       t->writes[PLAN_LEAVE], plural(t->writes[PLAN_LEAVE]),
 			       t->keys[PLAN_LEAVE], plural(t->keys[PLAN_LEAVE]));
 	for (enum plan_reason reason = 0; reason < PLAN_REASONS; reason++)
@@ -168,9 +168,9 @@ static void add_replay_risks(const struct give_back *g, const struct write_set *
 	size_t undated = g->plan->totals.undated_keys;
 
 	sheet_line_add(out, HEALTH_WARNING, "risk",
-		       "these writes can undo later commands that changed nothing on the new "
-		       "master. For example, a key comes back although a client has deleted it "
-		       "since, or a released lock is set again");
+		       "replaying these writes can undo newer commands. For example, a client's "
+		       "DEL found no key on the new master; the replay then brings back that key, "
+		       "or a released lock");
 	if (s->facts.lost_bytes != 0)
 		sheet_line_add(
 		    out, HEALTH_WARNING, "risk",
@@ -212,7 +212,7 @@ static void add_modes(const struct give_back *g, struct sheet *out)
 	out->summary.mode = names[g->mode];
 	if (g->mode == GIVE_TO_FILE)
 		text_format(out->command, sizeof(out->command),
-			    "a file for %s --pipe, and a second one with what is left to you",
+			    "a file for %s --pipe, and a second one with the writes to review",
 			    cli_name());
 	else
 		text_format(out->command, sizeof(out->command), "%s", commands[g->mode]);

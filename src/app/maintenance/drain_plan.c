@@ -163,7 +163,7 @@ bool drain_would_be_worse(const struct drain *d)
 static bool may_plan(const struct app *app, char *why, size_t size)
 {
 	if (app->replay)
-		text_format(why, size, "a replay: no action is possible");
+		text_format(why, size, "no action is possible in a replay");
 	else if (drain_is_moving(app))
 		text_format(why, size, "%s is being drained: one host at a time", app->drain->host);
 	else

@@ -13,7 +13,7 @@ static const struct {
 } answers[] = {
     [ANSWER_NONE] = {"none", "the earlier answer is withdrawn"},
     [ANSWER_OFF] = {"off", "it is not running, but may return"},
-    [ANSWER_GONE] = {"gone", "it will not return, and its data is given up"},
+    [ANSWER_GONE] = {"gone", "it will never return, and you give up its data"},
     [ANSWER_SAVED] = {"saved", "its data is backed up"},
     [ANSWER_DISCARD] = {"discard", "give up its data, and let it resync"},
     [ANSWER_RECOVER] = {"recover", "it can return; interrupt the service for its data"},

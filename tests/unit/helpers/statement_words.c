@@ -148,6 +148,8 @@ enum claim claim_in(const char *text)
 					     NULL};
 	static const char *const denials[] = {"no automatic failover",
 					      "no failover",
+					      "can't fail over",
+					      "won't fail over",
 					      "no replica is promoted",
 					      "can fail over now: no",
 					      "no replica is ready",

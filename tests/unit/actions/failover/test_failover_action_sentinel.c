@@ -26,7 +26,7 @@ static void sentinel_sheet(void **state)
 	assert_false(action_confirmed(a, ""));
 	assert_true(action_confirmed(a, "mymaster"));
 	assert_true(has_line(a, "master", "127.0.0.1:21001"));
-	assert_true(has_line(a, "replica", "127.0.0.1:21003  1.0 kB at risk, priority 100"));
+	assert_true(has_line(a, "replica", "127.0.0.1:21003  lag 1.0 kB, priority 100"));
 	assert_true(has_line(a, "Sentinel", "127.0.0.1:26002  quorum 2, knows 3 Sentinels"));
 	action_free(a);
 	world_end(&w);

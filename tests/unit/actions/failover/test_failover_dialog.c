@@ -48,7 +48,7 @@ static void says_whom(void **state)
 	assert_true(has_line(a, "others", "2 of 2 other Sentinels would choose the same replica"));
 	assert_true(has_line(a, "after it", "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST"));
 	assert_true(has_line(a, "at risk", "up to "));
-	assert_true(has_line(a, "replica", "127.0.0.1:21003  1.0 kB at risk, priority 100"));
+	assert_true(has_line(a, "replica", "127.0.0.1:21003  lag 1.0 kB, priority 100"));
 	action_free(a);
 	world_end(&w);
 }
@@ -202,7 +202,7 @@ static void at_once_costs_full_resyncs(void **state)
 	info_following(&w, 21002, 5000, "");
 	info_following(&w, 21003, 4000, "");
 	struct action *a = open_at_once(&w, 21001);
-	assert_true(has_line(a, "resync", "need a full resync, unless nothing is written for 1 to 3 s"));
+	assert_true(has_line(a, "resync", "need a full resync, unless clients write nothing for 1 to 3 s"));
 	assert_false(has_line(a, "replica", "partial resync"));
 	assert_true(failover_select_mode(a, w.m, 2, w.now));
 	assert_true(has_line(a, "resync", "1 other replica needs only a partial resync"));

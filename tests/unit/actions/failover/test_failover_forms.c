@@ -44,7 +44,7 @@ static void graceful_mode_is_default(void **state)
 	assert_string_equal(mode_of(a), "immediate");
 	assert_false(a->by_commands);
 	assert_int_equal(health_of(a, "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST"), HEALTH_CRITICAL);
-	assert_int_equal(health_of(a, "need a full resync, unless nothing is written"),
+	assert_int_equal(health_of(a, "need a full resync, unless clients write nothing"),
 			 HEALTH_CRITICAL);
 	assert_true(has_line(a, "after it", "Graceful mode loses none (Tab)"));
 	action_free(a);

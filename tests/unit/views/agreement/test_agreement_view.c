@@ -80,9 +80,9 @@ static void test_split_brain_comes_first(void **state)
 	says_otherwise(&w, 1, "10.0.0.2", 2);
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
 	assert_has(line_with(text, "SPLIT BRAIN"), "different masters");
-	assert_has(text, "10.0.0.2: master for 10.0.0.9:26380");
+	assert_has(text, "10.0.0.2 is the master according to Sentinel 10.0.0.9:26380");
 	assert_has(text,
-		   "10.0.0.1 (runs as master): master for 10.0.0.9:26379, 10.0.0.9:26381");
+		   "10.0.0.1 (role:master) is the master according to Sentinels 10.0.0.9:26379,");
 	assert_has(text, "10.0.0.9:26380 disagrees for");
 	assert_has(line_with(text, "≠10.0.0.2"), "10.0.0.1");
 	free(text);
@@ -194,7 +194,7 @@ static void test_sentinels_differ(void **state)
 	listed(&w, ASK_SENTINEL_REPLICAS, id_of(&w, "10.0.0.9", 26380), "mymaster", items, 2);
 	for (int width = 44; width <= 80; width += 36) {
 		text = draw_fresh(&topology_view, &w, "", 24, width);
-		assert_has(text, "Sentinels differ on the next master");
+		assert_has(text, "Sentinels disagree on the next master");
 		free(text);
 	}
 	text = draw_fresh(&agreement_view, &w, "", 40, 80);
@@ -270,7 +270,7 @@ static void test_silent_ones_are_old(void **state)
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
 	assert_has(text, "NO automatic failover");
 	assert_has(text, "voters     1 of 3 Sentinels up, 2 needed");
-	assert_has(text, "10.0.0.9:26380 is silent, its last answer is");
+	assert_has(text, "10.0.0.9:26380 last answered");
 	assert_has(text, "1 of 3 Sentinels up");
 	free(text);
 	text = draw_fresh(&topology_view, &w, "", 24, 80);

@@ -149,7 +149,7 @@ static void a_narrow_row_keeps_the_new_master(void **state)
 {
 	const struct master_marks marks = {
 	    .has = {[MARK_NO_FAILOVER] = true, [MARK_NEW_MASTER] = true},
-	    .no_failover = "no failover: no quorum",
+	    .no_failover = "can't fail over: no quorum",
 	    .lacks_votes_if_it_fails = true};
 	struct screen *s = open_screen(24, 80, true);
 	struct pane whole = pane_whole(s);
@@ -162,8 +162,8 @@ static void a_narrow_row_keeps_the_new_master(void **state)
 	screen_frame_end(s);
 	screen_dump(s, &dump, false);
 	assert_has(buf_str(&dump), "at risk  new master");
-	assert_has(buf_str(&dump), "no failover if it fails  new master");
-	assert_has(buf_str(&dump), "no failover if it fails: no quorum  new master");
+	assert_has(buf_str(&dump), "not replaced if it fails  new master");
+	assert_has(buf_str(&dump), "no quorum to replace it if it fails  new master");
 	buf_free(&dump);
 	screen_close(s);
 }
@@ -192,10 +192,10 @@ static void a_missing_failover_shows_in_every_form_of_the_pane(void **state)
 	w.now += 2000;
 	assert_row(&w, FOLDED, "7001", "failover", false);
 	link_refused(&w, 7004);
-	assert_row(&w, FOLDED, "7001", "no failover: no replica", true);
+	assert_row(&w, FOLDED, "7001", "can't fail over: no replica", true);
 	assert_row(&w, FOLDED, "7001", "7004 down", true);
 	assert_row(&w, FOLDED, "7002", "failover", false);
-	assert_row(&w, TIGHT, "7001", "no failover: no replica", true);
+	assert_row(&w, TIGHT, "7001", "can't fail over: no replica", true);
 	assert_row(&w, TREE, "7001", "NO automatic failover", true);
 	world_end(&w);
 }
