@@ -543,7 +543,7 @@ slow() {
 	let_pass 8
 	sends report 0.05 'KEYS session:*:open'
 	clients+=($!)
-	wait_screen 'KEYS from report' 20 || bail "the client is named"
+	wait_screen 'KEYS from (client )?report' 20 || bail "the client is named"
 	let_pass 14
 	screen_keys q
 	wait_for 30 "redoubt ends" screen_ended

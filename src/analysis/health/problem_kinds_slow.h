@@ -7,7 +7,7 @@
  */
 
 #define WAITS    "[; clients wait up to {wait}]"
-#define BY       "[ from {sender}]"
+#define BY       "[ from client {name}| from {sender}]"
 #define BY_WHOLE "[ from client {name} ({addr})| from {addr}| from {sender}]"
 #define OF_KEY   "{command} of [a {key}* key|one key]"
 #define LIKELY   "[ (likely by {likely by})]"
@@ -16,7 +16,7 @@
 	"[: {rate} commands/s queue, and it gets {cpu given}|, {count} % busy with {rate} "        \
 	"commands/s]"
 #define STOP_THEM                                                                                  \
-	"[stop[{in full} client] {name}[{in full} ({addr})]|stop the {command} client[{in full}[ " \
+	"[stop client {name}[{in full} ({addr})]|stop the {command} client[{in full}[ " \
 	"at {addr}|, which "                                                                       \
 	"SLOWLOG GET there names]]]"
 

@@ -424,7 +424,7 @@ FORM(HOLD_CRASHED, PLAN_START, WHEN_MEMBER, .is_hold = true,
      .line = "starting {said} now would lose unsaved writes", .brief = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data without that save" SAVE_IN_LOG)
 FORM(HOLD_REBOOT, PLAN_START, WHEN_MEMBER, .is_hold = true,
-     .text = "do not start {said} yet; if {it|one} restarted, stop it before reconnecting",
+     .text = "do not start {said} yet (if {it|one} restarted, stop it before you reconnect it)",
      .brief = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data")
 FORM(HOLD_STALE, PLAN_START, WHEN_MEMBER, .is_hold = true, .text = "do not start {said} yet",

@@ -218,7 +218,7 @@ before_big-key() { for_each 500000 "redis.call('HSET', 'cart:7', i, i)"; }
 during_big-key() { culprit basket repeat --pause 0.1 HGETALL cart:7; }
 after_big-key() { at_master unlink cart:7; }
 
-cause command set '^ SLOW .*KEYS from report' "report sends KEYS; stop it"
+cause command set '^ SLOW .*KEYS from (client )?report' "report sends KEYS; stop it"
 before_command() { populate 1500000 session; }
 during_command() { culprit report repeat KEYS 'session:*:open'; }
 

@@ -264,7 +264,7 @@ static void start_is_not_advised_without_persistence(void **state)
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	headline_of_screen(w.m, only_deployment(&w), &v, NULL, w.now, &h);
 	assert_has(h.brief, "no replica is promoted automatically");
-	assert_has(h.least, "masters are down; no failover");
+	assert_has(h.least, "masters are down; won't fail over");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
 	assert_has(rendered(&w, true),

@@ -112,10 +112,10 @@ static void client_of_slow_calls_is_named(void **state)
 	(void)state;
 	run(&s, &report, 10);
 	assert_has(line_of(&s).brief, "KEYS from report blocks 21001 up to 0.6 s (9 s)");
-	assert_string_equal(line_of(&s).todo_brief, "21001: stop report");
+	assert_string_equal(line_of(&s).todo_brief, "21001: stop client report");
 	assert_string_equal(line_of(&s).todo,
 			    "21001: stop client report (10.0.0.7:36866); make it use SCAN");
-	assert_has(last_detail(&s, EVENT_SLOW), "KEYS from report takes");
+	assert_has(last_detail(&s, EVENT_SLOW), "KEYS from client report takes");
 	other.client = "export";
 	for (int i = 0; i < 16; i++)
 		run(&s, i % 2 ? &report : &other, 1);
@@ -160,13 +160,13 @@ static void slow_log_reveals_slowness_before_first_poll(void **state)
 	struct stage s = first_poll(0);
 
 	(void)state;
-	assert_has(line_of(&s).text, "for at least 11 s: KEYS from report blocks 21001 6");
+	assert_has(line_of(&s).text, "for at least 11 s: KEYS from client report blocks 21001 6");
 	/* A second poll adds the main thread's times. */
 	assert_true(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	run(&s, &report, 1);
 	assert_false(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	assert_true(slow_times_of(node_at(&s.w, MASTER)).on_cpu > .5);
-	assert_has(line_of(&s).text, "for at least 12 s: KEYS from report blocks 21001 6");
+	assert_has(line_of(&s).text, "for at least 12 s: KEYS from client report blocks 21001 6");
 	world_end(&s.w);
 	s = first_poll(4);
 	assert_string_equal(line_of(&s).state, "OK");
