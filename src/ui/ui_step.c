@@ -449,7 +449,8 @@ void ui_describe_host_step(const struct ui *ui, const struct plan_step *step, st
 		return;
 	ADD_LINE("host", "%s, port %u", node_host(n), n->addr.port);
 	if (!step->is_ready)
-		sheet_line_add(s, HEALTH_WARNING, "not yet", "finish the earlier steps of the plan first");
+		sheet_line_add(s, HEALTH_WARNING, "not yet",
+			       "finish the earlier steps of the plan first");
 	else if (step->kind == PLAN_START)
 		describe_start(ui, step, n, s);
 	else if (step->kind == PLAN_STOP)

@@ -127,7 +127,7 @@ static void drop_file_backups(char *text)
 {
 	static const char *const phrases[] = {"; back up its data files first",
 					      "; back up their data files first",
-					      "; back up files first"};
+					      "back up files, then "};
 
 	for (size_t i = 0; i < sizeof(phrases) / sizeof(phrases[0]); i++)
 		for (char *at; (at = strstr(text, phrases[i]));)

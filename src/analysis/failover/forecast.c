@@ -585,7 +585,7 @@ static void say_difference(const struct model *m, const struct forecast *a, cons
 			   struct forecast *out)
 {
 	/* Cut after the first words it still says what is the matter. */
-	char text[sizeof(out->text)] = "the Sentinels disagree on the next master:";
+	char text[sizeof(out->text)] = "the Sentinels prefer different replicas:";
 	const struct forecast *const both[] = { a, b };
 	for (size_t i = 0; i < 2; i++) {
 		add_name(m, both[i]->by, i == 0 ? " " : ", ", text, sizeof(text));

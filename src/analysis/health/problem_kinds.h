@@ -301,8 +301,7 @@ NODE_DATA_LOSS(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable 
 NODE_DATA_LOSS(
     SECOND_MASTER_IDLE, .name = "second-master", .is_repairable = true, .state = "TWO MASTERS",
     .words = "is {second or old} master{for}: no client has written to it",
-    .line =
-	"{node} is a second master beside {other}; writes to it would be lost[ ({demotion})]",
+    .line = "{node} is a second master beside {other}; writes to it would be lost[ ({demotion})]",
     .brief = "{node} is a second master", .relation = RELATION_CONSEQUENCE,
     .evidence = EVIDENCE_ROLES)
 PROBLEM(SPLIT_BRAIN, .name = "split-brain", .is_repairable = true, .event = EVENT_DISAGREEMENT,

@@ -16,7 +16,7 @@
 	"[: {rate} commands/s queue, and it gets {cpu given}|, {count} % busy with {rate} "        \
 	"commands/s]"
 #define STOP_THEM                                                                                  \
-	"[stop client {name}[{in full} ({addr})]|stop the {command} client[{in full}[ " \
+	"[stop client {name}[{in full} ({addr})]|stop the {command} client[{in full}[ "            \
 	"at {addr}|, which "                                                                       \
 	"SLOWLOG GET there names]]]"
 

@@ -72,7 +72,7 @@ static void set_step(const struct format_ctx *s, const struct recovery_plan *pla
 	plan_outline(s, step, &text);
 	PUT(h->todo, "%s", s->names && text.line[0] ? text.line : text.text);
 	h->keeps_files = plan_step_keeps_files(step);
-	PUT(h->todo_brief, "%s%s", text.brief, h->keeps_files ? "; back up files first" : "");
+	PUT(h->todo_brief, "%s%s", h->keeps_files ? "back up files, then " : "", text.brief);
 	h->todo_alternative = text.alternative;
 	h->waits = plan_step_waits(s->m, step);
 	h->promotes = step->kind == PLAN_PROMOTE;
@@ -217,7 +217,7 @@ static size_t write_asking(const struct headline *h, const char *todo, const cha
 {
 	if (!h->ask)
 		return 0;
-	text_format(out, HEADLINE_TODO_BYTES, "%s; %s%s%s%s", todo, h->ask, how,
+	text_format(out, HEADLINE_TODO_BYTES, "%s (%s%s)%s%s", todo, h->ask, how,
 		    hold[0] ? "; " : "", hold);
 	return 1;
 }
@@ -226,7 +226,7 @@ size_t headline_todo_forms(const struct headline *h, const char *key_name,
 			   char out[static HEADLINE_FORMS][HEADLINE_TODO_BYTES])
 {
 	const char *brief = h->todo_brief[0] ? h->todo_brief : h->todo;
-	size_t count = write_asking(h, h->todo, "press ! to answer", h->hold, out[0]);
+	size_t count = write_asking(h, h->todo, "press ! to tell redoubt", h->hold, out[0]);
 
 	if (count == 0)
 		write_advice(h, key_name, h->todo, h->hold, out[count++], HEADLINE_TODO_BYTES);

@@ -79,6 +79,7 @@ HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)
 	LINE(id, .state = (word), .min_health = HEALTH_CRITICAL, .is_outage = true, __VA_ARGS__)
 #define NO_MASTER(id, ...) OUTAGE(id, "NO MASTER", __VA_ARGS__)
 #define IS_DOWN            "{master} [{never answered}|is [{silence}|{hung}|down]]"
+#define STAYS_DOWN         "{master} [{never answered}|{silence}|{hung}|down]; won't fail over"
 #define ARE_DOWN           "[{count} of {of}|{all}] masters are down[, on host {said}]"
 #define MASTERS(id, ...)   NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN, __VA_ARGS__)
 #define SOON               "[ {when}| shortly]"
@@ -89,9 +90,9 @@ OUTAGE(REPLACING, "FAILOVER", .topic = HEADLINE_CHANGE, .text = IS_DOWN,
        .note = "the Sentinels are promoting " NEXT, .adds_wait = true,
        .note_brief = "failover running")
 NO_MASTER(STUCK, .text = IS_DOWN "; no automatic failover: {said}",
-	  .brief = "no automatic failover: {said}", .shortest = IS_DOWN "; won't fail over")
+	  .brief = "no automatic failover: {said}", .shortest = STAYS_DOWN)
 NO_MASTER(SHARD_STUCK, .text = IS_DOWN "; no automatic failover: {said}",
-	  .brief = IS_DOWN "; won't fail over: {said}", .shortest = IS_DOWN "; won't fail over")
+	  .brief = IS_DOWN "; won't fail over: {said}", .shortest = STAYS_DOWN)
 NO_MASTER(OVERDUE, .text = IS_DOWN ", and its automatic failover is overdue",
 	  .brief = IS_DOWN "; failover overdue")
 NO_MASTER(DOWN, .brief = IS_DOWN, .more = "[; {said}]")

@@ -464,7 +464,7 @@ static void two_minds(void **state)
 	assert_true(differ);
 	assert_int_equal(f.candidate_id, 0);
 	assert_true(f.loss_bytes == FACT_UNKNOWN);
-	assert_string_equal(f.text, "the Sentinels disagree on the next master: 127.0.0.1:26001 promotes 127.0.0.1:21002, "
+	assert_string_equal(f.text, "the Sentinels prefer different replicas: 127.0.0.1:26001 promotes 127.0.0.1:21002, "
 			"127.0.0.1:26002 promotes 127.0.0.1:21003");
 	/* Who does not answer has no say. */
 	link_lost(&w, 26002);

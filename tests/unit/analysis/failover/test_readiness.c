@@ -212,7 +212,7 @@ static void would_choose_differently(void **state)
 	(void)state;
 	a.flags |= SFLAG_DISCONNECTED;
 	lists(&w, 26003, a, good(21003));
-	assert_only(&w, READY_DOUBTFUL, "the Sentinels disagree on the next master: 127.0.0.1:26001 promotes 127.0.0.1:21002");
+	assert_only(&w, READY_DOUBTFUL, "the Sentinels prefer different replicas: 127.0.0.1:26001 promotes 127.0.0.1:21002");
 	world_end(&w);
 }
 

@@ -106,10 +106,10 @@ static void narrow_status_line_keeps_no_failover_warning(void **state)
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
 	}
 	assert_drawn(&w, 80,
-		     "21001 is down; won't fail over.\n              to do: let 21002 write to its "
+		     "21001 down; won't fail over.\n              to do: let 21002 write to its "
 		     "disk again");
 	assert_drawn(&w, 66,
-		     "21001 is down; won't fail over.\n to do: let 21002 write to its disk again");
+		     "21001 down; won't fail over.\n to do: let 21002 write to its disk again");
 	world_end(&w);
 }
 

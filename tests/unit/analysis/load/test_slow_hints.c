@@ -139,7 +139,7 @@ static void big_key_is_found_among_many_short_calls(void **state)
 
 	(void)state;
 	run(&s, &big, 14);
-	assert_has(line_of(&s).text, "HGETALL of a cart:* key from basket");
+	assert_has(line_of(&s).text, "HGETALL of a cart:* key from client basket");
 	world_end(&s.w);
 }
 

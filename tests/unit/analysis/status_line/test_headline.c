@@ -193,7 +193,9 @@ static void returning_old_master_is_reported_as_second_master(void **state)
 	/* The Sentinels cannot reach the old master, but redoubt and some clients can. */
 	w.now += 60000;
 	comes_back(&w, "");
-	assert_has(rendered(&w, true), "21002 is master (the Sentinels have not demoted it) |");
+	assert_has(
+	    rendered(&w, true),
+	    "beside 21002; writes to it would be lost (the Sentinels have not demoted it) |");
 	for (int port = 26001; port <= 26003; port++)
 		replicas(&w, port, 21001, SFLAG_S_DOWN | SFLAG_DISCONNECTED, 21003, 0);
 	assert_has(rendered(&w, true), "21002 is master (the Sentinels do not reach it) |");

@@ -325,7 +325,7 @@ static void applying_is_a_choice_for_all_keys(void **state)
 	p = dashboard("");
 	rig_pass(3000);
 	open_give_back(p);
-	assert_true(dialog_has_risk("changed nothing"));
+	assert_true(dialog_has_risk("can undo newer commands"));
 	confirm_give_back(p, GIVE_TO_MASTER);
 	assert_int_equal(streams.transactions, 1);
 	scenarios_end("choice");

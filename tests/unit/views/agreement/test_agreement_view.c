@@ -194,7 +194,7 @@ static void test_sentinels_differ(void **state)
 	listed(&w, ASK_SENTINEL_REPLICAS, id_of(&w, "10.0.0.9", 26380), "mymaster", items, 2);
 	for (int width = 44; width <= 80; width += 36) {
 		text = draw_fresh(&topology_view, &w, "", 24, width);
-		assert_has(text, "Sentinels disagree on the next master");
+		assert_has(text, "Sentinels prefer different replicas");
 		free(text);
 	}
 	text = draw_fresh(&agreement_view, &w, "", 40, 80);

@@ -445,7 +445,7 @@ static void test_node_says_everything(void **state)
 	assert_has(frame, "latency");
 	free(frame);
 	frame = draw_node(&w, 26002, 60, 200, false);
-	assert_has(frame, "mymaster: sentinel");
+	assert_has(frame, "mymaster: listed as sentinel");
 	free(frame);
 	frame = draw_node(&w, 0, 20, 80, false);
 	assert_has(frame, "no node is selected");
