@@ -272,7 +272,8 @@ static void describe_answer(const struct format_ctx *s, const struct plan_step *
 		return;
 	}
 	if (first->fallback_id != 0 && step->server_count == 1)
-		PUT(out, "if it is gone for good, continue with %s", NAME(s, first->fallback_id));
+		PUT(out, "if it is gone for good, continue with the data on %s",
+		    NAME(s, first->fallback_id));
 	else
 		PUT(out, "%s",
 		    step->server_count > 1 ? "if they are gone for good, continue without them"

@@ -143,7 +143,7 @@ static void waiting_for_the_best_copy_has_an_alternative(void **state)
 	outage_run(&o, 6);
 	assert_has(printed_plan(&o.w), "1. unblock 127.0.0.1:7002");
 	assert_has(printed_plan(&o.w),
-		   "if it is gone for good, continue with 127.0.0.1:7003, and lose 3.");
+		   "if it is gone for good, continue with the data on 127.0.0.1:7003, and lose 3.");
 	assert_has(printed_plan(&o.w), "do not promote 127.0.0.1:7003 yet");
 	answer(&o, 1, ANSWER_GONE);
 	assert_has(printed_plan(&o.w), "1. promote 127.0.0.1:7003");

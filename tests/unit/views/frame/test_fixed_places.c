@@ -157,7 +157,7 @@ static void a_narrow_row_keeps_the_new_master(void **state)
 
 	(void)state;
 	master_marks_draw(&whole, 0, 80 - 26, &marks, 26);
-	master_marks_draw(&whole, 1, 80 - 37, &marks, 37);
+	master_marks_draw(&whole, 1, 80 - 38, &marks, 38);
 	master_marks_draw(&whole, 2, 80 - 49, &marks, 49);
 	screen_frame_end(s);
 	screen_dump(s, &dump, false);

@@ -106,7 +106,7 @@ static void test_the_instruction_survives(void **state)
 	    {80, " NO MASTER  Writes fail (8 s). No automatic failover: 2 of 3 Sentinels are down.\n"
 		 "            to do: press f to promote 21002; do not start 21001 yet\n"},
 	    {60, " NO MASTER  Writes fail (8 s). 21001 down; won't fail over.\n to do: press f to promote 21002; do not start 21001 yet\n"},
-	    {40, " NO MASTER  Writes fail (8 s). 21001 is…\n to do: press f to promote 21002\n"},
+	    {40, " NO MASTER  Writes fail (8 s). 21001…\n to do: press f to promote 21002\n"},
 	    {30, " to do: press f\n"},
 	};
 	struct world w = sentinel_world();
