@@ -202,8 +202,7 @@ static void returning_old_master_is_reported_as_second_master(void **state)
 		   "writes to it would be lost (the Sentinels do not reach it) |");
 	assert_has(rendered(&w, true), "| press f to make 21001 a replica");
 	comes_back(&w, "min_slaves_good_slaves:0\r\n");
-	assert_has(rendered(&w, true),
-		   "writes to it would be lost (the Sentinels do not reach it) |");
+	assert_has(rendered(&w, true), "21002 is master (the Sentinels do not reach it) |");
 	comes_back(&w, "");
 	for (int port = 26001; port <= 26003; port++)
 		link_lost(&w, port);
