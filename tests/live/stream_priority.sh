@@ -57,5 +57,5 @@ wait_equal 30 "the operator claims the next stream" 1 claims
 tm send-keys -t operator: C-z
 wait_check 20 "and is suspended" shows operator Stopped
 cli "$OLD" rpush lost 2 >/dev/null
-wait_check 20 "the viewer takes over" shows viewer '1 write .*kept so far'
+wait_check 20 "the viewer takes over" shows viewer '1 write .*kept already'
 finish

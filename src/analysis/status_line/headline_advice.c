@@ -226,7 +226,7 @@ size_t headline_todo_forms(const struct headline *h, const char *key_name,
 			   char out[static HEADLINE_FORMS][HEADLINE_TODO_BYTES])
 {
 	const char *brief = h->todo_brief[0] ? h->todo_brief : h->todo;
-	size_t count = write_asking(h, h->todo, "press ! to tell redoubt", h->hold, out[0]);
+	size_t count = write_asking(h, h->todo, "press ! to continue", h->hold, out[0]);
 
 	if (count == 0)
 		write_advice(h, key_name, h->todo, h->hold, out[count++], HEADLINE_TODO_BYTES);

@@ -149,7 +149,7 @@ void lost_writes_text(const struct kept_facts *f, const char *old_master,
 	} else {
 		format_count(f->writes, old_master, f->writes == 1 ? "is" : "are", out);
 		text_append(out, LOST_WRITES_TEXT_BYTES, "%s",
-			    f->state == LOST_WRITES_GROWING ? " kept so far" : " kept");
+			    f->state == LOST_WRITES_GROWING ? " kept already" : " kept");
 	}
 }
 

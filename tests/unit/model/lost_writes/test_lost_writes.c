@@ -264,7 +264,7 @@ static void only_significant_changes_are_logged(void **state)
 		report_lost_writes(&w, LOST_WRITES_GROWING, 10 * i);
 	}
 	assert_in_range(events_of(&w, EVENT_WRITES_KEPT), 2, 5);
-	assert_has(latest(&w, EVENT_WRITES_KEPT)->detail, "kept so far");
+	assert_has(latest(&w, EVENT_WRITES_KEPT)->detail, "kept already");
 	for (int i = 0; i < 20; i++)
 		report_lost_writes(&w, i % 2 ? LOST_WRITES_GROWING : LOST_WRITES_ALL_KEPT, 600);
 	assert_string_equal(latest(&w, EVENT_WRITES_KEPT)->detail,
