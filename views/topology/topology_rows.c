@@ -304,6 +304,14 @@ static void say_reported(struct topo_row *row, const struct view_context *c, con
 		say(row, health, "%s ago", units_age(c->now_ms - s.reported_ms, age));
 }
 
+/* Returns a template that suits a cell better than the problem's own; or NULL. */
+static const char *words_for_row(const struct problem *p)
+{
+	if (p->kind == PROBLEM_REFUSES_ALL)
+		return "refuses clients: cluster_state:fail";
+	return p->kind == PROBLEM_STALE ? problem_row(p->kind)->brief : NULL;
+}
+
 /* That it will cost a full resync is worth more than why it is behind, or does not answer:
  * "down 4 s, full resync when it reconnects; Connection refused". A link that is down comes first. */
 static void fill_trouble(struct topo_row *row, const struct view_context *c, const struct node *n,
@@ -336,7 +344,7 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	if (resync && resync != lead)
 		say_problem(row, c, resync, NULL);
 	if (!resync || !row->silent || !brief)
-		say_problem(row, c, lead, lead->kind == PROBLEM_STALE ? brief : NULL);
+		say_problem(row, c, lead, words_for_row(lead));
 	else if (lead->kind != PROBLEM_SILENT)
 		row->state = arena_format(row->texts, "%s; %s", row->state, n->link.reason);
 }
