@@ -20,6 +20,7 @@
 /* A record of a failover may be opened this much later than the first node named the new master. */
 #define CLAIM_NEWS_MS 60000
 #define DEAD_ID_KEPT_MS 60000
+#define ACK_AGE_S 2
 #define START_SLACK_MS 2000 /* uptimes are in whole seconds */
 
 /* --- claims on slots --------------------------------------------------------------------------- */
@@ -354,6 +355,23 @@ static void note_dead_id(struct model *m, struct cluster *c, const struct cluste
 	c->dead_id_master = master != NULL ? master->id : 0;
 }
 
+/* The peers also drop the address of a replica that announces another node's. Only its master's INFO then leads to it. */
+static void discover_replica_without_address(struct model *m, const struct deployment *d)
+{
+	const struct node *master = model_node(m, d->cluster->dead_id_master);
+
+	if (master == NULL || d->cluster->dead_id_ms != m->now_ms || !node_answers(master) ||
+	    master->info.replica_count != 1)
+		return;
+	FOR_EACH_NODE(n, m, d->id)
+		if (n->member != NULL && strcmp(n->member->master_id, master->cluster_id) == 0)
+			return;
+	const struct info_replica *r = &master->info.replicas[0];
+
+	if (strcmp(r->state, "online") == 0 && r->lag_s <= ACK_AGE_S)
+		node_obtain(m, d->id, &r->addr, false);
+}
+
 #define ELECTED_WITHIN_MS 5000
 
 static bool lists_running_replica(const struct cluster_nodes_facts *f, const char *master_id)
@@ -489,6 +507,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 		nodes_digest_confirm(m, d, n);
 		return;
 	}
+	discover_replica_without_address(m, d);
 	if (m->node_count != nodes_before)
 		list_replicas_again(m, d);
 	failure_reports_record_missing(m, d, n, f);

@@ -14,6 +14,7 @@
 #include "analysis/health/availability.h"
 #include "analysis/state/transition.h"
 #include "base/text.h"
+#include "analysis/reach/misdirected.h"
 #include "model/failover/manager.h"
 #include "model/node_settings.h"
 #include "model/sentinel/reconcile.h"
@@ -122,6 +123,9 @@ static void judge_unelected(struct readiness_ctx *w)
 		const struct node *n = model_node(w->m, one->node_id);
 		char why[FORECAST_REASONS_BYTES];
 		if (n == NULL || (one->passed_over & ~PASS_BY_HAND) != 0)
+			continue;
+		/* It needs a correct address, not a promotion without votes. */
+		if (one->passed_over & PASS_NO_BUS && node_is_listed_at_wrong_address(w->m, n))
 			continue;
 		enum failover_mode_id mode = cluster_failover_mode_for(w->m, w->g, n);
 		if (mode == FAILOVER_GRACEFUL &&

@@ -3,6 +3,7 @@
 
 #include "analysis/cluster/node_listing.h"
 #include "analysis/failover/cluster_votes.h"
+#include "analysis/failover/readiness.h"
 #include "analysis/health/liveness.h"
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/told.h"
@@ -61,6 +62,20 @@ static void id_is_not_stale_while_an_unknown_replica_acknowledges(void **state)
 	assert_string_equal(cluster_dead_id(w.m, only_deployment(&w)), "");
 	master_info(&w, 7001, 900, "slave0:ip=" HOST ",port=7004,state=online,offset=1,lag=9\r\n");
 	assert_string_equal(cluster_dead_id(w.m, only_deployment(&w)), CID4);
+	world_end(&w);
+}
+
+static void replica_without_address_is_found_through_its_master(void **state)
+{
+	struct world w = one_master();
+
+	(void)state;
+	master_info(&w, 7001, 900, "slave0:ip=" HOST ",port=7004,state=online,offset=1,lag=9\r\n");
+	cluster_nodes(&w, 7001, ONLY_MASTER NO_ADDRESS);
+	assert_int_equal(model_node_count(w.m), 1);
+	master_info(&w, 7001, 900, LISTED(0, 7004, 100));
+	cluster_nodes(&w, 7001, ONLY_MASTER NO_ADDRESS);
+	assert_non_null(node_at(&w, 7004));
 	world_end(&w);
 }
 
@@ -123,6 +138,34 @@ static void wrong_bus_port_differs_from_a_firewall(void **state)
 	assert_false(blames_bus_setting(HOST ":7003@17003", "17003", "0"));
 }
 
+static void replica_with_a_wrong_address_needs_no_takeover(void **state)
+{
+	struct world w = cluster_world();
+	struct readiness r;
+	char text[800];
+
+	(void)state;
+	for (int port = 7001; port <= 7004; port++) {
+		snprintf(text, sizeof(text),
+			 LINE_MASTER(CID1, 7001, "%s", "", 1, " 0-5460")
+			     LINE_MASTER(CID2, 7002, "%s", "", 2, " 5461-10922")
+				 LINE_MASTER(CID3, 7003, "%s", "", 3, " 10923-16383") CID4
+			 " " HOST ":7004@17019 %sslave " CID1 "%s\n",
+			 port == 7001 ? "myself," : "", port == 7002 ? "myself," : "",
+			 port == 7003 ? "myself," : "", port == 7004 ? "myself," : "",
+			 port == 7004 ? REACHED : MISSED);
+		master_info(&w, port < 7004 ? port : 7001, 900, "");
+		cluster_nodes(&w, port, text);
+	}
+	for (int is_set = 0; is_set < 2; is_set++) {
+		apply_config_reply(&w, 7004, "cluster-announce-bus-port", is_set ? "17019" : "0");
+		readiness_of(w.m, group_of(&w, 7001), w.now, &r);
+		assert_false(readiness_elects(&r));
+		assert_int_equal(readiness_reason(&r, PROBLEM_NEEDS_FORCE) == NULL, is_set);
+	}
+	world_end(&w);
+}
+
 /* The master lists its replica as `listed`, and the bus has it at port 7009, which is closed. */
 static struct world replica_at_closed_port(const char *listed)
 {
@@ -180,8 +223,10 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(id_of_a_responding_node_is_not_stale),
 	    cmocka_unit_test(id_is_not_stale_while_an_unknown_replica_acknowledges),
+	    cmocka_unit_test(replica_without_address_is_found_through_its_master),
 	    cmocka_unit_test(voter_at_a_wrong_address_gives_no_vote),
 	    cmocka_unit_test(wrong_bus_port_differs_from_a_firewall),
+	    cmocka_unit_test(replica_with_a_wrong_address_needs_no_takeover),
 	    cmocka_unit_test(masters_info_has_the_real_address),
 	    cmocka_unit_test(old_nodes_conf_does_not_move_a_reached_node),
 	};
