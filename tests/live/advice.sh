@@ -26,10 +26,10 @@ wait_screen '6/6 nodes' 60
 cli "$C" config set maxmemory 1 >/dev/null
 wait_for 60 "the full master is reported" status_has "NO WRITES"
 screen_keys f
-check "f opens for the master that refuses writes" wait_screen "127.0.0.1:$C \(master.*→"
+check "f opens for the master that refuses writes" wait_screen " $C \(master.*→"
 leave_sheet
 screen_keys j f
-check "a later selection takes precedence" wait_screen "127.0.0.1:$WELL \(master.*→"
+check "a later selection takes precedence" wait_screen " $WELL \(master.*→"
 leave_sheet
 cli "$C" config set maxmemory 0 >/dev/null
 # Both at once: while one of them is there it elects the other's replica.
@@ -38,7 +38,7 @@ kill_node "$B"
 kill_node "$C"
 check "line 2 says to press f" wait_for 60 "the advice" status_has "CLUSTER DOWN.*$HINT"
 screen_keys f
-check "the sheet is for a lost master" wait_screen "127.0.0.1:($B|$C) \(master.*→"
+check "the sheet is for a lost master" wait_screen " ($B|$C) \(master.*→"
 check "which is taken over" wait_screen "$(prompt_for 'TAKEOVER [0-9.:]+')"
 leave_sheet
 screen_keys j k f

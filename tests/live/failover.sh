@@ -425,7 +425,7 @@ plain_set_of_old() {
 	check "plain: not before 6.2" wait_dialog "$BLOCKED.*Redis 6\.2"
 	wait_check 60 "plain: a promotion after a crash is still possible" \
 		once_holds 'master.readiness | .verdict == "yes" and .automatic == "manual"' "127.0.0.1:$M"
-	check "plain: the dialog announces no promotion" wait_dialog "127.0.0.1:$M \(master\) → no promotion"
+	check "plain: the dialog announces no promotion" wait_dialog " $M \(master\) → no promotion"
 	leave_sheet
 	equal "plain: nothing was sent" 0 "$(times_sent failover)"
 }

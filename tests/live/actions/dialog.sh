@@ -4,7 +4,7 @@
 
 # promotes PORT: prints the regex of the summary that names this candidate.
 promotes() {
-	echo "→ 127.0.0.1:$1 \((expected )?new master"
+	echo "→ $1 \((expected )?new master"
 }
 
 # Switches the open dialog to its commands and details.
