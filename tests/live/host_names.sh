@@ -94,7 +94,9 @@ check "so is the name of several addresses" screen_has '10\.9\.0\.4:7004 +replic
 check "and a name that leads elsewhere" screen_has '10\.9\.0\.5:7005 +replica'
 
 type_line "drain db-1"
-check "a dialog has the name and the address" wait_screen 'db-1:7001 is 10\.9\.0\.1:7001'
+wait_screen "$DIALOG_ASKS"
+screen_keys C-o
+check "a dialog's details have the name and the address" wait_screen 'db-1:7001 is 10\.9\.0\.1:7001'
 check "also of a host" screen_has 'db-1 is 10\.9\.0\.1'
 leave_sheet
 

@@ -27,8 +27,8 @@ done
 shown_and_meant() {
 	local target
 	target=$(grep -oE "${DIALOG_TARGET}[^ ]+" "$WORK/frame" | awk '{ print $NF }')
-	check "$1" grep -qFx "$target" <<<"127.0.0.1:$B
-127.0.0.1:$B1"
+	check "$1" grep -qFx "$target" <<<"$B
+$B1"
 }
 
 other_is_shown() {
@@ -42,7 +42,7 @@ frame_of() {
 }
 
 for keys in ']f' ' ]f'; do
-	check "keys '$keys': a sheet" frame_of "$keys" "${DIALOG_TARGET}127"
+	check "keys '$keys': a sheet" frame_of "$keys" "${DIALOG_TARGET}[0-9]"
 	other_is_shown "keys '$keys'"
 	shown_and_meant "keys '$keys': the sheet is of the deployment that is shown"
 done
@@ -95,7 +95,7 @@ if command -v tmux >/dev/null; then
 	wait_screen "$(node_row "$A1" replica)" 60
 	screen_keys -l ']f'
 	check "] and f in one read: a sheet" wait_screen "$DIALOG_ASKS" 60
-	wait_screen "${DIALOG_TARGET}127" 60
+	wait_screen "${DIALOG_TARGET}[0-9]" 60
 	screen_text >"$WORK/frame"
 	other_is_shown "] and f in one read"
 	shown_and_meant "] and f in one read: the sheet is of the deployment that is shown"

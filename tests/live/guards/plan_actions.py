@@ -53,6 +53,7 @@ class TlsServer(Server):
 class Site(scenes.Scene, Operator):
     def __init__(self, kind):
         scenes.Scene.__init__(self)
+        self.dashboard = None  # a case can fail before it watches
         self.kind, self.home, self.view = kind, tempfile.mkdtemp(dir=os.environ["WORK"]), {"screen": ""}
         self.environment = dict(os.environ, HOME=self.home, XDG_RUNTIME_DIR=self.home, SYSTEM_CONFIG="/dev/null",
                                 DATA="data-secret", WATCH="sentinel-secret")
@@ -522,7 +523,8 @@ def run(case):
         return "\n# ".join([f"not ok - {case.__name__}", *filter(str.strip, details.splitlines())])
     finally:
         site.close()
-        site.stop()
+        if site.dashboard:
+            site.stop()
 
 
 # A case's name begins with the ACL of its data nodes.

@@ -39,7 +39,7 @@ FELL_BACK='not the usual command' # a permission for the graceful mode is missin
 DIALOG_ASKS="Type .* $PROMPT"
 DIALOG_EXIT="$CLOSE_HINT|Esc leaves"
 SHEET="$PROMPT|$DIALOG_EXIT" # any dialog, menu or help
-DIALOG_TARGET='[)] (→|->) ' # followed by the address of the new master
+DIALOG_TARGET='[)] (→|->) ' # followed by the name of the new master
 DIALOG_RUNNING='Running'
 
 REFUSED_IN_PAST='this is the past'
