@@ -9,7 +9,32 @@
 #include <strings.h>
 
 #include "contradictions.h"
+#include "model/short_names.h"
 #include "statement_words.h"
+
+/* True if the text has the server's short name, which may be only its port. */
+static bool has_short_name(const struct moment *m, const char *text, const char *addr)
+{
+	const char *name = short_name_at(&(struct short_names){m->model, m->deployment_id}, addr);
+	const char *hit = name ? find_server(text, name) : NULL;
+
+	return hit && (hit == text || hit[-1] == ' ');
+}
+
+/* A master that has not replied yet is not up either, but the text is about the one it names. */
+static bool names_only_another_absent_master(const struct moment *m, const char *text,
+					     const char *addr)
+{
+	const json_t *other;
+
+	if (has_short_name(m, text, addr))
+		return false;
+	for (size_t i = 0; (other = master_at(m, i)); i++)
+		if (!server_is_up(m, master_addr(other)) &&
+		    has_short_name(m, text, master_addr(other)))
+			return true;
+	return false;
+}
 
 /* True if the statement may refer to this master. With several masters, it refers to the master
  * that it names, or else to those that are not up. */
@@ -22,7 +47,11 @@ static bool refers_to(const struct moment *m, const struct statement *s, const c
 	/* The Fleet screen names masters differently. */
 	if (strcmp(s->output, "fleet") == 0)
 		return false;
-	return !s->about[0] && (named[0] ? strcmp(named, master) == 0 : !server_is_up(m, master));
+	if (s->about[0])
+		return false;
+	if (named[0])
+		return strcmp(named, master) == 0;
+	return !server_is_up(m, master) && !names_only_another_absent_master(m, s->text, master);
 }
 
 static void compare_claims(const struct moment *m, const struct statement *a,
