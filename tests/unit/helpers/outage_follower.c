@@ -409,9 +409,13 @@ static void check_status_line(const struct world *w, const struct deployment *d)
 	if (!strstr(h.effect, "writes fail") || h.waits || (!h.todo[0] && h.note[0]))
 		return;
 	for (const struct plan_step *s = plan->steps; s < plan->steps + plan->step_count; s++) {
+		char order[2 * SENTENCE_BYTES];
+
 		plan_outline(&format, s, &text);
+		text_format(order, sizeof(order), "%s%s",
+			    h.keeps_files ? "back up files, then " : "", text.brief);
 		if (!s->is_ready || s->phase > PLAN_WRITES ||
-		    !text_starts_with(h.todo_brief, text.brief))
+		    !text_starts_with(h.todo_brief, order))
 			continue;
 		assert_int_equal(h.ask != NULL, text.question[0] != '\0');
 		return;
