@@ -136,9 +136,15 @@ struct cluster_votes cluster_votes_shared(const struct model *m, const struct de
 	return votes;
 }
 
-static bool may_lack_votes(const struct deployment *d, const struct node *replica)
+static bool may_lack_votes(const struct model *m, const struct deployment *d,
+			   const struct node *replica)
 {
-	return replica->member->claim_count > 0 || has_late_ping(d->cluster, replica) ||
+	const struct cluster_votes votes = cluster_votes_shared(m, d);
+	/* The replica may have no address for a disputed voter, and its own master has no vote. */
+	bool needs_disputed = votes.disputed > 0 && votes.up <= votes.needed + votes.disputed;
+
+	return needs_disputed || replica->member->claim_count > 0 ||
+	       has_late_ping(d->cluster, replica) ||
 	       (replica->cluster_info_at_ms != 0 &&
 		replica->cluster_info.known_nodes < (int64_t)d->member_count);
 }
@@ -150,7 +156,7 @@ enum vote_obstacle cluster_vote_obstacle(const struct model *m, const struct nod
 	struct cluster_votes votes;
 
 	/* Gossip introduces a new node within seconds. */
-	if (!d || !replica->member || !may_lack_votes(d, replica) ||
+	if (!d || !replica->member || !may_lack_votes(m, d, replica) ||
 	    (deployment_saw_since(d, replica->joined_ms) != 0 &&
 	     model_now_ms(m) - replica->joined_ms < PEERS_CONNECT_MS))
 		return VOTES_AVAILABLE;

@@ -113,6 +113,21 @@ static void voter_at_a_wrong_address_gives_no_vote(void **state)
 	world_end(&w);
 }
 
+static void voter_without_an_address_gives_no_vote(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	cluster_nodes(&w, 7004,
+		      LINE_SLAVE(CID4, 7004, "myself,", "", CID1, 1)
+			  LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460")
+			      LINE_MASTER(CID2, 7002, "", "", 2, " 5461-10922") CID3
+		      " :0@0 master,noaddr - 0 0 3 disconnected 10923-16383\n");
+	assert_int_equal(cluster_vote_obstacle(w.m, node_at(&w, 7004)), VOTES_STRANGERS);
+	assert_int_equal(cluster_vote_obstacle(w.m, node_at(&w, 7005)), VOTES_AVAILABLE);
+	world_end(&w);
+}
+
 static bool blames_bus_setting(const char *address, const char *announced, const char *listens)
 {
 	struct world w = cluster_world();
@@ -225,6 +240,7 @@ int main(void)
 	    cmocka_unit_test(id_is_not_stale_while_an_unknown_replica_acknowledges),
 	    cmocka_unit_test(replica_without_address_is_found_through_its_master),
 	    cmocka_unit_test(voter_at_a_wrong_address_gives_no_vote),
+	    cmocka_unit_test(voter_without_an_address_gives_no_vote),
 	    cmocka_unit_test(wrong_bus_port_differs_from_a_firewall),
 	    cmocka_unit_test(replica_with_a_wrong_address_needs_no_takeover),
 	    cmocka_unit_test(masters_info_has_the_real_address),
