@@ -7,10 +7,10 @@ AM_CFLAGS = $(WARN_CFLAGS) $(SAN_FLAGS)
 AM_LDFLAGS = $(SAN_FLAGS)
 ARFLAGS = cr
 
-# In link order: the highest tier first. The wiring files of ui call the features, so those two are linked twice.
+# The highest tier comes first. The wiring files call the features above them, so the linker searches all as a group.
 noinst_LIBRARIES = libfeatures.a libui.a libapp.a liboutput.a libconfig.a libviews.a libtui.a libdemo.a libactions.a \
 	libio.a libintake.a libanalysis.a libmodel.a libbase.a
-TIERS = libfeatures.a libui.a $(noinst_LIBRARIES)
+TIERS = $(GROUP_START) $(noinst_LIBRARIES) $(GROUP_END)
 libdemo_a_SOURCES =
 libtui_a_SOURCES =
 CLEANFILES =

@@ -61,6 +61,14 @@ AC_CHECK_LIB([ev], [ev_run], [EV_LIBS=-lev], [AC_MSG_ERROR([libev is missing (De
 AC_SUBST([EV_LIBS])
 AC_CHECK_HEADER([uthash.h], [], [AC_MSG_ERROR([uthash.h is missing (Debian: uthash-dev)])])
 
+# Apple's linker always searches all libraries again, and lacks these options.
+saved_LDFLAGS=$LDFLAGS
+LDFLAGS="$LDFLAGS -Wl,--start-group -Wl,--end-group"
+AC_LINK_IFELSE([AC_LANG_PROGRAM([], [])], [GROUP_START=-Wl,--start-group GROUP_END=-Wl,--end-group])
+LDFLAGS=$saved_LDFLAGS
+AC_SUBST([GROUP_START])
+AC_SUBST([GROUP_END])
+
 AC_SEARCH_LIBS([pthread_create], [pthread])
 AC_SEARCH_LIBS([iconv_open], [iconv])
 AC_CHECK_FUNCS([close_range explicit_bzero memfd_create memrchr strerrordesc_np])
