@@ -77,7 +77,7 @@ count_prefixes() {
 }
 
 serves_client() {
-	http_get "$HTTP" /snapshot >"$WORK/served" && grep -q 'DEBUG by 127.0.0.1' "$WORK/served"
+	http_get "$HTTP" /snapshot >"$WORK/served" && grep -q 'DEBUG from 127.0.0.1' "$WORK/served"
 }
 
 use_service() {

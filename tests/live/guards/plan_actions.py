@@ -125,7 +125,7 @@ class Site(scenes.Scene, Operator):
 
     def give_up(self, server):
         self.wait_until(server, "refuses")  # an answer lapses at the first refused connection
-        self.shows("recorded: not running", f"<Esc><Esc>:answer {server.addr} gone<Enter>", "gone<Enter>")
+        self.shows("recorded: it will never return", f"<Esc><Esc>:answer {server.addr} gone<Enter>", "gone<Enter>")
 
 
 def monitor(site, count):
