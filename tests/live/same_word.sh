@@ -29,7 +29,7 @@ alert() {
 
 # The screen has sentences where the JSON has clauses. It also names the keys.
 as_clauses() {
-	sed -E 's/press f to //; s/; ([a-z ]+, )?press !( to answer)?//; s/\.$//; s/\. /; /g; s/(^[A-Z ]+ |; )([A-Z][a-z])/\1\l\2/g'
+	sed -E 's/press f to //; s/ \(([a-z ]+, )?press !( to continue)?\)//; s/\.$//; s/\. /; /g; s/(^[A-Z ]+ |; )([A-Z][a-z])/\1\l\2/g'
 }
 
 j() {
