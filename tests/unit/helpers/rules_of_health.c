@@ -154,7 +154,7 @@ static const char *outage_subject(const struct moment *m, const struct statement
 		return "";
 	if (strstr(s->text, "master restarted without them") || strstr(s->text, " ago lost "))
 		return "rollback";
-	if (strstr(s->text, "is a second master, where"))
+	if (strstr(s->text, "is a second master beside"))
 		return "second master";
 	if (has_one_of(s->text, cluster))
 		return "cluster";

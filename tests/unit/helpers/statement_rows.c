@@ -8,7 +8,7 @@
 #include "statement_words.h"
 #include "views/topology/topology.h"
 
-#define SCREEN_WIDTH  200
+#define SCREEN_WIDTH  240 /* the status line has room for its full sentence and advice */
 #define SCREEN_HEIGHT 40
 
 /* Sets *health from the line's first health symbol. Returns the text after it, or NULL. */
