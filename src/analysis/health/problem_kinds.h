@@ -505,7 +505,8 @@ PROBLEM(NO_CANDIDATE, .name = "no-candidate", .condition = CONDITION_CANDIDATE, 
 	.health = HEALTH_WARNING, .ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]{its only replica has|all replicas have} replica-priority 0[. {todo}]",
 	.todo = "`CONFIG SET replica-priority 100` at {node}", .action = "fix",
-	.evidence = EVIDENCE_REPLICAS, .remedies = {REMEDY_SET_PRIORITY, REMEDY_CONFIG_FILE})
+	.when = WHEN_MASTER_NOT_AT_STAKE, .evidence = EVIDENCE_REPLICAS,
+	.remedies = {REMEDY_SET_PRIORITY, REMEDY_CONFIG_FILE})
 CRITICAL(MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN,
 	 .category = CATEGORY_REPORTED_DOWN,
 	 .words = "{count} of {of} Sentinels report the master down{for}, but redoubt reaches it: "
@@ -917,7 +918,8 @@ PROBLEM(REPLICAS_BARRED, .name = "no-candidate", .is_logged = true, .alert = ALE
 		 "cluster-replica-no-failover[; {todo}]",
 	.brief = "no automatic failover",
 	.todo = "`CONFIG SET cluster-replica-no-failover no` at {node}", .action = "fix",
-	.evidence = EVIDENCE_REPLICAS, .remedies = {REMEDY_SET_NO_FAILOVER, REMEDY_CONFIG_FILE})
+	.when = WHEN_MASTER_NOT_AT_STAKE, .evidence = EVIDENCE_REPLICAS,
+	.remedies = {REMEDY_SET_NO_FAILOVER, REMEDY_CONFIG_FILE})
 PROBLEM(LOOKUPS_BLOCK, .name = "sentinels-tilt", .ready = READY_NO,
 	.words = "DNS lookups[ of {dns name}] likely stall the Sentinels")
 PROBLEM(NO_SENTINEL, .name = "no-sentinel", .health = HEALTH_WARNING, .ready = READY_NO,
@@ -1006,7 +1008,7 @@ PROBLEM(NO_REPLICA, .name = "no-replica", .ready = READY_NO, .words = "there is 
 PROBLEM(NOT_PROMOTABLE, .name = "not-promotable", .ready = READY_NO,
 	.words = "{node} cannot be promoted[: {said}]",
 	.todo = "[`CONFIG SET replica-priority 100` at {barred}]", .action = "fix",
-	.remedies = {REMEDY_SET_PRIORITY, REMEDY_CONFIG_FILE})
+	.when = WHEN_MASTER_NOT_AT_STAKE, .remedies = {REMEDY_SET_PRIORITY, REMEDY_CONFIG_FILE})
 PROBLEM(NEEDS_FORCE, .name = "needs-force", .ready = READY_DOUBTFUL,
 	.words = "{node}[ needs {form}]: {said}")
 PROBLEM(FAILOVER_EXTERNAL, .name = "failover-external", .ready = READY_UNKNOWN,

@@ -374,7 +374,7 @@ FORM(STEP_SAVE_ROLE, PLAN_CONFIRM, WHEN_NOT_STOPPED, .action = "rewrite",
      .question = "Does its configuration have this role?", .answers = {ANSWER_CONFIGURED})
 #define OR_INTENDED "[{on screen}, or type :answer {said} intended]"
 FORM(
-    STEP_ALLOW_PROMOTION, PLAN_FIX, WHEN_NOT_STOPPED,
+    STEP_ALLOW_PROMOTION, PLAN_FIX, WHEN_MASTER_NOT_AT_STAKE,
     .text = "allow the automatic promotion of {said}" OR_INTENDED,
     .brief = "allow the automatic promotion of {said}",
     .reason = "its replica-priority of 0, or cluster-replica-no-failover, has prevented a failover",

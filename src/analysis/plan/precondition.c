@@ -130,6 +130,19 @@ static bool may_be_replaced_unseen(const struct model *m, const struct group *g,
 	       reached < server_config_of(master, CONFIG_MIN_REPLICAS, NULL);
 }
 
+static bool is_master_at_stake(const struct model *m, const struct group *g)
+{
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (!master || !node_answers(master) || !node_says_master(master))
+		return false;
+	/* Cluster nodes keep their FAIL flag for up to two node timeouts after its return. */
+	for (size_t i = 0; master->member && i < master->member->claim_count; i++)
+		if (master->member->claims[i].fail)
+			return true;
+	return liveness_of(m, master).peers == PEER_REPORT_DOWN;
+}
+
 bool precondition_holds(const struct model *m, enum precondition when, const struct node *n)
 {
 	if (!n)
@@ -162,6 +175,8 @@ bool precondition_holds(const struct model *m, enum precondition when, const str
 		return has_spare_replica(m, g);
 	case WHEN_NO_SPARE_REPLICA:
 		return !has_spare_replica(m, g);
+	case WHEN_MASTER_NOT_AT_STAKE:
+		return !is_master_at_stake(m, g);
 	case WHEN_UNGUARDED:
 		return is_unguarded(m, g);
 	case WHEN_GUARD_STOPS_ONLY_MASTER:

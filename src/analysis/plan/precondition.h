@@ -21,6 +21,8 @@ enum precondition {
 	WHEN_KEYS_FILL_MEMORY, /* client or bus buffers do not explain its use of memory */
 	WHEN_SPARE_REPLICA,    /* its shard has no replica, and another node can be spared */
 	WHEN_NO_SPARE_REPLICA,
+	/* allowing its promotion would not depose a master that answers, but is reported down */
+	WHEN_MASTER_NOT_AT_STAKE,
 	WHEN_UNGUARDED, /* it has a replica, and min-replicas-to-write is not set */
 	/* min-replicas-to-write makes its writes fail, and no second master is in sight */
 	WHEN_GUARD_STOPS_ONLY_MASTER,

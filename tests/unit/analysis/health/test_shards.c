@@ -29,6 +29,22 @@ static void shard_with_only_nofailover_replica_is_reported(void **state)
 	world_end(&w);
 }
 
+/* The replica would be elected at once, and erase the writes that only the master has. */
+static void replica_stays_barred_while_its_running_master_is_flagged(void **state)
+{
+	const char *flagged = SHARDS_A_AND_B LINE_MASTER(CID3, 7003, "", ",fail", 3, " 10923-16383")
+	    REPLICA_C(",nofailover");
+	struct world w = cluster_world();
+
+	(void)state;
+	cluster_nodes(&w, 7001, flagged);
+	info_master_as(&w, id_at(&w, 7003), "cluster", 7003, 100, "");
+	assert_null(strstr(printed_plan(&w), "cluster-replica-no-failover no"));
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B MASTER_C(7003) REPLICA_C(",nofailover"));
+	assert_has(printed_plan(&w), "cluster-replica-no-failover no");
+	world_end(&w);
+}
+
 static void shard_with_one_promotable_replica_is_healthy(void **state)
 {
 	struct world w = cluster_world();
@@ -299,6 +315,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(shard_with_only_nofailover_replica_is_reported),
+	    cmocka_unit_test(replica_stays_barred_while_its_running_master_is_flagged),
 	    cmocka_unit_test(shard_with_one_promotable_replica_is_healthy),
 	    cmocka_unit_test(master_without_nodes_conf_needs_forced_failover),
 	    cmocka_unit_test(failed_owner_without_an_address_is_reported_and_counted),
