@@ -56,12 +56,10 @@ libactions_a_SOURCES += \
 libactions_a_SOURCES += \
 	src/actions/membership/accept_replicas.c src/actions/membership/accept_replicas.h \
 	src/actions/membership/newcomer.c src/actions/membership/newcomer.h \
-	src/actions/membership/newcomer_check.c \
 	src/actions/membership/newcomer_dialog.c \
 	src/actions/membership/newcomer_inspect.c \
 	src/actions/membership/newcomer_private.h \
-	src/actions/membership/newcomer_steps.c \
-	src/actions/membership/newcomer_verify.c
+	src/actions/membership/newcomer_steps.c
 
 libactions_a_SOURCES += \
 	src/actions/consent/action_consent.c src/actions/consent/action_consent.h \
@@ -78,30 +76,20 @@ libactions_a_SOURCES += \
 libactions_a_SOURCES += \
 	src/actions/failover/failover.c src/actions/failover/failover.h \
 	src/actions/failover/failover_action.h \
-	src/actions/failover/failover_advice.c \
-	src/actions/failover/failover_ask.c \
 	src/actions/failover/failover_brief.c \
 	src/actions/failover/failover_brief_cluster.c \
 	src/actions/failover/failover_brief_load.c \
 	src/actions/failover/failover_brief_whom.c \
 	src/actions/failover/failover_candidate.c \
-	src/actions/failover/failover_choice.c \
-	src/actions/failover/failover_cluster.c \
 	src/actions/failover/failover_coordinated.c \
-	src/actions/failover/failover_deadline.c \
 	src/actions/failover/failover_election.c \
 	src/actions/failover/failover_follow.c \
-	src/actions/failover/failover_follow_members.c \
-	src/actions/failover/failover_follow_sentinel.c \
 	src/actions/failover/failover_modes.c \
 	src/actions/failover/mode_table.c src/actions/failover/mode_table.h \
-	src/actions/failover/failover_plain.c \
 	src/actions/failover/failover_rescue.c \
 	src/actions/failover/failover_retry.c \
-	src/actions/failover/failover_sentinel.c \
-	src/actions/failover/failover_result.c \
-	src/actions/failover/failover_summary.c \
-	src/actions/failover/failover_summary_private.h
+	src/actions/failover/failover_prepare.c \
+	src/actions/failover/failover_summary.c
 
 libactions_a_SOURCES += \
 	src/actions/failover/pending_demotion.c src/actions/failover/pending_demotion.h \
@@ -137,37 +125,26 @@ libactions_a_SOURCES += \
 	src/actions/switchover/reconnects.c src/actions/switchover/reconnects.h \
 	src/actions/switchover/recovery.c src/actions/switchover/recovery.h \
 	src/actions/switchover/recovery_consent.c \
-	src/actions/switchover/recovery_forecast.c \
 	src/actions/switchover/recovery_format.c \
 	src/actions/switchover/recovery_private.h \
 	src/actions/switchover/recovery_roles.c \
-	src/actions/switchover/recovery_sentinel.c \
 	src/actions/switchover/recovery_settings.c \
-	src/actions/switchover/recovery_verify.c \
 	src/actions/switchover/repair.c \
 	src/actions/switchover/rollback.c src/actions/switchover/rollback.h \
 	src/actions/switchover/sentinel_dialog.c \
 	src/actions/switchover/sentinel_fence.c \
-	src/actions/switchover/sentinel_journal.c \
 	src/actions/switchover/sentinel_leader.c \
 	src/actions/switchover/sentinel_priority.c \
 	src/actions/switchover/sentinel_promotion.c \
-	src/actions/switchover/sentinel_replicas.c \
-	src/actions/switchover/sentinel_replies.c \
-	src/actions/switchover/sentinel_stages.c \
-	src/actions/switchover/sentinel_step_down.c \
 	src/actions/switchover/sentinel_switchover.c src/actions/switchover/sentinel_switchover.h \
 	src/actions/switchover/sentinel_switchover_private.h \
 	src/actions/switchover/sentinel_timeout.c \
-	src/actions/switchover/sentinel_timing.c \
 	src/actions/switchover/standalone_dialog.c \
-	src/actions/switchover/standalone_plan.c \
 	src/actions/switchover/standalone_switchover.c src/actions/switchover/standalone_switchover.h \
 	src/actions/switchover/standalone_switchover_private.h \
 	src/actions/switchover/step_down.c src/actions/switchover/step_down.h \
 	src/actions/switchover/switchover.c src/actions/switchover/switchover.h \
-	src/actions/switchover/steps.c src/actions/switchover/steps.h \
-	src/actions/switchover/steps_format.c
+	src/actions/switchover/steps.c src/actions/switchover/steps.h
 
 libactions_a_SOURCES += \
 	src/actions/preflight/operator_lock.c src/actions/preflight/operator_lock.h \
@@ -180,8 +157,6 @@ libactions_a_SOURCES += \
 	src/actions/setting/data_setting.c src/actions/setting/data_setting.h \
 	src/actions/setting/set_setting.c src/actions/setting/set_setting.h \
 	src/actions/setting/set_setting_private.h \
-	src/actions/setting/setting_buffers.c \
 	src/actions/setting/setting_dialog.c \
-	src/actions/setting/setting_memory.c \
-	src/actions/setting/setting_request.h \
-	src/actions/setting/setting_run.c
+	src/actions/setting/setting_effects.c \
+	src/actions/setting/setting_request.h

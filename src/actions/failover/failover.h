@@ -55,7 +55,13 @@ bool failover_can_demote(const struct model *m, const struct node *master);
 /* True if clients cannot write, so that no wait for a shorter pause helps them. */
 bool failover_writes_fail(const struct action *a, const struct model *m);
 
-/* --- failover_sentinel.c, failover_cluster.c, failover_plain.c --- */
+/* These two rebuild the dialog, while nothing was sent. The first selects a->failover.offered[index]; false: that mode
+ * cannot be chosen. */
+bool failover_select_mode(struct action *a, const struct model *m, size_t index, int64_t now_ms);
+/* The operator wants the failover although `worse` speaks against it. */
+void failover_insist(struct action *a, const struct model *m, int64_t now_ms);
+
+/* --- failover_prepare.c --- */
 /* These three list the usual modes in a->failover.offered, and return the entry to prepare: a->failover.mode if that can be kept, else
  * the wanted mode or its replacement. NULL: no mode can work, and the action is blocked. */
 const struct failover_mode *failover_choose_sentinel(struct action *a, const struct model *m, const struct group *g,
@@ -80,6 +86,19 @@ bool failover_forces_cluster(const struct action *a);
 int64_t failover_hand_over_ms(const struct model *m, uint32_t candidate_id, uint32_t master_id);
 bool failover_prepare_plain(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
 
+bool failover_ask_sentinel(const struct action *a, const struct model *m, size_t questions, struct action_command *out);
+bool failover_ask_cluster(const struct action *a, const struct model *m, size_t questions, struct action_command *out);
+bool failover_ask_standalone(const struct action *a, const struct model *m, size_t questions, struct action_command *out);
+/* Switches to the mode's fallback if the user may not send one of its commands; `instead` says why. A name that
+ * is typed already was meant for another command. False: there is no need. */
+bool failover_fall_back(struct action *a, const struct model *m, int64_t now_ms);
+/* True if the user lacks a permission that the mode's fallback does not need. */
+bool failover_may_fall_back(const struct action *a);
+/* True if a standalone master has refused FAILOVER, and now a command of the fallback. Either permission would do. */
+bool failover_lacks_both_ways(const struct action *a);
+void failover_brief_permission(struct action *a, const struct model *m, int64_t now_ms);
+void failover_brief_load(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
+
 /* --- failover_rescue.c: the master is empty, and a replica not yet --- */
 bool failover_is_rescue(const struct model *m, const struct group *g, struct data_loss *out);
 /* The Sentinel that is asked would promote one that has the data; else the action is blocked. */
@@ -101,35 +120,15 @@ uint32_t failover_required_replica(const struct action *a, const struct model *m
 bool failover_successor_fits(struct action *a, const struct model *m, const struct group *g);
 void failover_brief_successor(struct action *a, const struct model *m, const struct group *g);
 
-/* --- failover_ask.c: whether our user may, asked when the sheet opens --- */
-bool failover_ask_sentinel(const struct action *a, const struct model *m, size_t questions, struct action_command *out);
-bool failover_ask_cluster(const struct action *a, const struct model *m, size_t questions, struct action_command *out);
-bool failover_ask_standalone(const struct action *a, const struct model *m, size_t questions, struct action_command *out);
-/* Switches to the mode's fallback if the user may not send one of its commands; `instead` says why. A name that
- * is typed already was meant for another command. False: there is no need. */
-bool failover_fall_back(struct action *a, const struct model *m, int64_t now_ms);
-/* True if the user lacks a permission that the mode's fallback does not need. */
-bool failover_may_fall_back(const struct action *a);
-/* True if a standalone master has refused FAILOVER, and now a command of the fallback. Either permission would do. */
-bool failover_lacks_both_ways(const struct action *a);
-void failover_brief_permission(struct action *a, const struct model *m, int64_t now_ms);
-void failover_brief_load(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
-
 /* --- failover_brief.c: the sheet before anything is sent --- */
 void failover_brief(struct action *a, const struct model *m, int64_t now_ms);
 /* failover_brief_whom.c: who is promoted, who is not, what is lost, who can go on from there. */
 void failover_brief_whom(struct action *a, const struct model *m, const struct group *g,
 			 enum deployment_kind kind, int64_t now_ms);
 
-/* --- failover_summary.c, failover_choice.c: callbacks of struct action_kind --- */
+/* --- failover_summary.c, failover_modes.c: callbacks of struct action_kind --- */
 void failover_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *s);
 bool failover_next_candidate(const struct action *a, const struct model *m, bool backwards, uint32_t *node_id);
-
-/* --- failover_choice.c: these rebuild the dialog, while nothing was sent --- */
-/* Selects a->failover.offered[index]. False: that mode cannot be chosen. */
-bool failover_select_mode(struct action *a, const struct model *m, size_t index, int64_t now_ms);
-/* The operator wants the failover although `worse` speaks against it. */
-void failover_insist(struct action *a, const struct model *m, int64_t now_ms);
 
 /* --- failover_election.c: a cluster's replica that was in an election a moment ago --- */
 /* Returns how many questions there are; an answer may add some. */
@@ -142,7 +141,7 @@ void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms)
 /* failover_brief_cluster.c: what the replica has, what the form risks, and who needs help next. */
 void failover_brief_cluster(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
 
-/* --- failover_follow.c: what all kinds share after it was sent --- */
+/* --- failover_follow.c --- */
 /* For the modes in which Sentinels or the cluster promote the replica. */
 void failover_follow(struct action *a, const struct model *m, int64_t now_ms);
 /* Not the master that the sheet was opened on: by process, since a moving address keeps its id. */
@@ -159,18 +158,9 @@ const struct failover_record *failover_record_of(const struct action *a, const s
 /* Members that follow `master` by their own word and are linked, of all but it and the old master. */
 size_t failover_attached(const struct action *a, const struct model *m, const struct group *g,
 			 const struct node *master, size_t *of);
-/* Lines of the sheet: replicas attached, and the record's steps. */
-void failover_say_attached(struct action *a, const struct model *m, const struct group *g,
-			   const struct node *master);
-void failover_say_steps(struct action *a, const struct failover_record *f);
 
-/* --- failover_follow_sentinel.c, failover_follow_members.c --- */
 /* Counts the Sentinels that name this master. *asked is the number of those that answer. */
 size_t failover_sentinels_naming(const struct model *m, const struct group *g, const struct node *master, size_t *asked);
-void failover_follow_sentinel(struct action *a, const struct model *m, const struct group *g,
-			      int64_t now_ms);
-void failover_follow_cluster(struct action *a, const struct model *m, const struct deployment *d,
-			     const struct group *g, int64_t now_ms);
 
 /* --- failover_retry.c --- */
 /* True if the reply only reports an election that cannot be won. The action then waits for its end. */
@@ -188,9 +178,5 @@ bool failover_end_coordinated(struct action *a, const struct failover_record *f,
 			      int64_t now_ms);
 /* For so long clients waited; 0: not seen. */
 int64_t failover_coordinated_paused_ms(const struct action *a);
-
-/* --- failover_deadline.c: when nothing shows for too long --- */
-void failover_end_at_deadline(struct action *a, const struct model *m, const struct group *g,
-			      enum deployment_kind kind, int64_t now_ms);
 
 #endif

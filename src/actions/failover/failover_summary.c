@@ -1,18 +1,579 @@
-/* Builds the summary of the failover dialog: old and new master, data loss, client impact and
- * checks, and after the confirmation the checklist. */
+/* Builds the summary of the failover dialog: old and new master, data loss, client impact, checks
+ * and advice; after the confirmation the checklist, and then the result. */
+#include "actions/consent/action_consent.h"
+#include "actions/endpoint/dialog.h"
+#include "actions/failover/failover.h"
+#include "actions/switchover/sentinel_switchover.h"
+#include "analysis/failover/latest_failover.h"
+#include "analysis/failover/successor.h"
+#include "analysis/health/health_checks.h"
+#include "analysis/health/liveness.h"
+#include "analysis/health/peer_report.h"
+#include "analysis/plan/plan_text.h"
+#include "analysis/reach/cause.h"
+#include "analysis/reach/partial_view.h"
+#include "analysis/replication/lag.h"
+#include "analysis/replication/self_replication.h"
+#include "analysis/sentinel/tilt.h"
+#include "analysis/state/group_state.h"
+#include "analysis/status_line/headline.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/endpoint/client_endpoint.h"
-#include "actions/endpoint/dialog.h"
-#include "actions/failover/failover_summary_private.h"
-#include "analysis/failover/latest_failover.h"
-#include "analysis/health/health_checks.h"
-#include "analysis/replication/lag.h"
-#include "analysis/reach/cause.h"
-#include "analysis/reach/partial_view.h"
+#include "model/failover/manager.h"
 #include "model/majority.h"
-#include "analysis/health/liveness.h"
-#include "actions/switchover/sentinel_switchover.h"
+#include "model/replication/full_resync.h"
+
+struct failover_situation {
+	const struct action *a;
+	const struct model *m;
+	const struct deployment *d;
+	const struct group *g;
+	int64_t now_ms;
+	const struct node *master;    /* the master when the dialog opened; may be NULL */
+	const struct node *candidate; /* may be NULL */
+	struct failover_state automatic;
+	bool master_serves, master_loads, master_is_stalled;
+	bool is_graceful;
+	bool is_rescue;    /* the master restarted empty, and a replica still has the data */
+	bool is_replaced;  /* another node has become master since the dialog opened */
+	bool is_blocked;   /* the failover is refused, for a reason other than read-only mode */
+	bool is_overtaken; /* another failover is running */
+	bool is_elsewhere;
+	bool candidate_is_empty;
+	bool candidate_lags;
+};
+
+/* --- advice: whether to wait or to fail over -------------------------------------------------- */
+
+#define ADVISE(s, health, ...) summary_set(s, SUMMARY_ADVICE, HEALTH_##health, __VA_ARGS__)
+
+static bool is_automatic(const struct failover_state *f)
+{
+	return f->outlook != FAILOVER_MANUAL && f->outlook != FAILOVER_MANAGED && !f->blocker;
+}
+
+static const char *blocker_text(const struct failover_state *f)
+{
+	const struct readiness *r = &f->readiness;
+
+	if (f->outlook == FAILOVER_MANUAL)
+		return "this is standalone replication";
+	if (f->blocker)
+		return f->blocker->text;
+	return r->lead < r->reason_count ? r->reasons[r->lead].text : "none has started";
+}
+
+static bool peers_reach_master(const struct failover_situation *t)
+{
+	/* A cluster node answers its peers while a script blocks its clients. */
+	return t->master && !node_script(t->master) && peer_report_is_up(t->m, t->master) &&
+	       group_writes_state(t->m, t->g, t->now_ms).service.why != DENIED_DOWN;
+}
+
+/* Rounds up to whole seconds. */
+static const char *time_until(const struct failover_situation *t, int64_t at_ms,
+			      char out[UNITS_BYTES])
+{
+	return units_age(at_ms > t->now_ms ? at_ms - t->now_ms + 999 : 1000, out);
+}
+
+/* Says how long to wait for the servers' own failover. */
+static void advise_wait(const struct failover_situation *t, struct sheet_summary *s)
+{
+	const struct failover_state *f = &t->automatic;
+	char time[UNITS_BYTES], limit[UNITS_BYTES + 16] = "";
+
+	if (expectation_holds(f->expected, t->now_ms))
+		text_format(limit, sizeof(limit), " within %s",
+			    time_until(t, f->expected.deadline_ms, time));
+	if (f->is_overdue)
+		ADVISE(
+		    s, WARNING,
+		    "CHECK FIRST: the automatic failover is overdue. Act if clients cannot write");
+	else if (f->readiness.running)
+		ADVISE(s, WARNING, "WAIT: a failover is in progress%s%s",
+		       limit[0] ? ", and should end" : "", limit);
+	else if (f->outlook != FAILOVER_READY)
+		ADVISE(s, WARNING,
+		       "CHECK FIRST: automatic failover is uncertain (%s). Act if none starts%s",
+		       blocker_text(f), limit);
+	else if (f->due_ms > t->now_ms)
+		ADVISE(s, WARNING, "WAIT: automatic failover starts in about %s%s",
+		       time_until(t, f->due_ms, time),
+		       peers_reach_master(t) ? " if the master stays down" : "");
+	else
+		ADVISE(s, WARNING, "WAIT: automatic failover is expected%s", limit);
+}
+
+static void advise_in_outage(const struct failover_situation *t, const struct headline *h,
+			     struct sheet_summary *s)
+{
+	const struct failover_state *r = &t->automatic;
+	bool is_unconfirmed = !h->promotes && peers_reach_master(t);
+	bool can_take_over = t->a->failover.mode && t->a->failover.mode->id == FAILOVER_TAKEOVER &&
+			     !t->is_blocked && t->candidate && !t->candidate_is_empty;
+
+	if (h->about.kind == PROBLEM_SCRIPT_RUNS)
+		ADVISE(s, WARNING,
+		       "CHECK FIRST: a script blocks the master. Try :stop-script, which loses "
+		       "nothing");
+	else if (!h->promotes && is_automatic(r))
+		advise_wait(t, s);
+	else if (h->promotes && t->master && node_script(t->master))
+		ADVISE(s, CRITICAL, "ACT NOW: a script that cannot be killed blocks the master");
+	else if (is_unconfirmed)
+		ADVISE(s, WARNING,
+		       "CHECK FIRST: the master does not respond to redoubt, but no server reports "
+		       "it as down");
+	else if (can_take_over && !h->promotes && h->todo[0] && group_blocked_lookup(t->m, t->g))
+		ADVISE(s, CRITICAL, "ACT NOW: %s; or go ahead with TAKEOVER, and do that next",
+		       h->todo);
+	else if (h->waits && h->todo[0] && !h->promotes && !t->is_blocked)
+		ADVISE(s, WARNING, "CHECK FIRST: no automatic failover yet; %s, or go ahead",
+		       h->todo);
+	else if (t->is_blocked || !t->candidate || !h->promotes ||
+		 (t->candidate_is_empty &&
+		  copy_best(t->m, t->candidate).survives.kind != DATA_EMPTY &&
+		  t->candidate->id != h->about.node_id))
+		ADVISE(s, CRITICAL, "FIX FIRST: no automatic failover (%s)%s%s", blocker_text(r),
+		       h->todo[0] ? "; " : "", h->todo);
+	else
+		ADVISE(s, CRITICAL, "ACT NOW: no automatic failover; %s%s", blocker_text(r),
+		       t->d->kind == KIND_SENTINEL ? ". A manual one needs no quorum" : "");
+}
+
+static bool has_warning(const struct sheet *sheet)
+{
+	for (size_t i = 0; i < sheet->line_count; i++)
+		if (sheet->lines[i].kind == SHEET_FACT && sheet->lines[i].health >= HEALTH_WARNING)
+			return true;
+	return false;
+}
+
+/* True if the master refuses clients because it has run out of connections, memory or disk. */
+static bool is_master_exhausted(const struct failover_situation *t)
+{
+	struct writes_state writes = group_writes_state(t->m, t->g, t->now_ms);
+	enum denial why = writes.service.why;
+
+	if (writes.impact == IMPACT_NO_CONNECTIONS)
+		return why == DENIED_FULL && writes.service.state == AVAILABILITY_REFUSED;
+	return writes.impact == IMPACT_FAIL && (why == DENIED_MEMORY || why == DENIED_DISK);
+}
+
+static void advise_with_master(const struct failover_situation *t, const struct headline *h,
+			       struct sheet_summary *s)
+{
+	const struct action *a = t->a;
+	bool has_graceful = !t->is_graceful && failover_graceful_works(a, t->m, t->now_ms);
+
+	if (t->is_blocked && t->master_is_stalled && t->master->info_at_ms == 0)
+		ADVISE(s, WARNING, "WAIT: the dialog continues with the master's next reply");
+	else if (t->is_blocked || !t->candidate)
+		ADVISE(s, WARNING, "FIX FIRST: see the reason below; the master is unchanged");
+	else if (group_needs_other_master(t->m, t->g))
+		ADVISE(s, CRITICAL,
+		       "ACT NOW: the master refuses writes, and a replica has better data");
+	else if (t->is_rescue)
+		ADVISE(s, CRITICAL,
+		       "ACT NOW: the master restarted empty; a replica still has the data");
+	else if (t->is_graceful && a->failover.stall_allowance_ms > 0 && !t->candidate_lags)
+		ADVISE(s, WARNING,
+		       "CHECK FIRST: the master stalls; the switchover waits for its replies");
+	else if (a->failover.mode->id == FAILOVER_IMMEDIATE && !has_graceful &&
+		 failover_offers(a, FAILOVER_FORCE))
+		ADVISE(
+		    s, WARNING, "NOT ADVISED: FORCE demotes the master first, and loses less (%s)",
+		    a->failover.offered[failover_next_tab(a)]->id == FAILOVER_FORCE ? "Tab"
+										    : "repeat Tab");
+	else if (h->promotes && h->health == HEALTH_CRITICAL)
+		ADVISE(s, CRITICAL, "ACT NOW: %s", h->text);
+	else if (node_says_replica(t->master))
+		ADVISE(s, WARNING, "CHECK FIRST: %s", h->text);
+	else if (!t->is_graceful)
+		ADVISE(s, WARNING, "NOT ADVISED: the master is %s, and this mode can lose writes%s",
+		       node_is_hidden(t->master) ? "reported up" : "up",
+		       has_graceful ? ". Press Tab for graceful mode" : "");
+	else if (t->candidate_lags)
+		ADVISE(s, WARNING,
+		       "CHECK FIRST: the candidate lags, so the switchover may time out%s",
+		       s->can_choose ? ". Or choose another replica" : "");
+	else if (!node_answers(t->master))
+		ADVISE(s, WARNING, "CHECK FIRST: only its peers report that the master is up");
+	else if (is_master_exhausted(t) && successor_ends_refusal(t->m, t->g, t->candidate))
+		ADVISE(s, CRITICAL, "ACT NOW: %s", h->text);
+	else if (is_master_exhausted(t))
+		ADVISE(s, WARNING, "NOT ADVISED: the new master would soon refuse writes too%s%s",
+		       h->todo[0] ? "; instead, " : "", h->todo);
+	else if (h->health == HEALTH_CRITICAL)
+		ADVISE(s, WARNING, "CHECK FIRST: %s", h->text);
+	else if (root_cause_in_network(t->m, t->d))
+		ADVISE(s, WARNING, "CHECK FIRST: servers that are cut off from the new master %s",
+		       t->d->cluster ? "may refuse their clients" : "cannot follow it");
+	else if (has_warning(&a->sheet))
+		ADVISE(s, WARNING, "CHECK FIRST: the master is up; read the warnings below");
+	else
+		ADVISE(s, OK, "READY: the master is up; switch over when it suits you");
+}
+
+/* False if there is more to say: the servers fail over by themselves, or this mode is a mistake. */
+static bool defers_to_manager(const struct failover_situation *t)
+{
+	if (!group_manager(t->m, t->g))
+		return false;
+	if (!t->master_serves)
+		return !is_automatic(&t->automatic);
+	return !t->is_blocked && t->candidate &&
+	       (t->is_graceful || t->is_rescue || node_says_replica(t->master));
+}
+
+static void advise_under_manager(const struct failover_situation *t, struct sheet_summary *s)
+{
+	const char *manager = group_manager(t->m, t->g);
+
+	if (t->is_rescue)
+		ADVISE(s, CRITICAL,
+		       "CHECK FIRST: %s manages failovers, but the master restarted empty, and a "
+		       "replica still has the data",
+		       manager);
+	else if (t->master_serves && !node_says_replica(t->master))
+		ADVISE(s, WARNING, "CHECK FIRST: %s manages failovers here", manager);
+	else
+		ADVISE(s, WARNING, "CHECK FIRST: %s may be about to promote another server",
+		       manager);
+}
+
+/* Writes the row that says whether to wait or to act. */
+static void failover_advise(const struct failover_situation *t, struct sheet_summary *s)
+{
+	struct verdict verdict;
+	struct headline h;
+
+	health_group(t->m, t->g, t->now_ms, &verdict);
+	headline_of_alert(t->m, t->d, &verdict, t->now_ms, &h);
+	if (t->is_replaced && !t->automatic.readiness.running)
+		ADVISE(s, WARNING, "CLOSE THIS DIALOG: the master has already changed");
+	else if (t->is_elsewhere && (t->master_serves || t->automatic.outlook != FAILOVER_READY))
+		ADVISE(s, WARNING, "NOT HERE: redoubt cannot start this failover; see below");
+	else if (view_is_partial(t->m, t->d, t->g))
+		ADVISE(s, WARNING, PARTIAL_VIEW_WARNING);
+	else if (t->is_overtaken && (h.topic == HEADLINE_CHANGE || t->is_replaced ||
+				     t->master_serves || !t->automatic.blocker))
+		advise_wait(t, s);
+	else if (defers_to_manager(t))
+		advise_under_manager(t, s);
+	else if (t->master_loads && h.promotes && !t->is_blocked && !t->candidate_is_empty)
+		ADVISE(s, CRITICAL, "ACT NOW: the master is loading, and a replica has the data");
+	else if (t->master_loads)
+		ADVISE(s, WARNING, "CHECK FIRST: the master is loading; %s",
+		       h.todo[0] ? h.todo : "a replica that has the data can replace it");
+	else if (master_runs_script(t->master) && !t->is_blocked && t->d->kind != KIND_SENTINEL)
+		ADVISE(s, CRITICAL,
+		       "%s: a script blocks the master, and no automatic failover starts",
+		       h.promotes ? "ACT NOW" : "CHECK FIRST");
+	else if (t->master_serves)
+		advise_with_master(t, &h, s);
+	else
+		advise_in_outage(t, &h, s);
+}
+
+/* --- the result ------------------------------------------------------------------------------- */
+
+/* Who is master, what was lost, and what is left to do. The rows follow the servers while the
+ * dialog is open. Scripts and logs get action.outcome instead. */
+
+#define ADDR(n) endpoint_format(&(n)->addr, (char[ENDPOINT_TEXT_BYTES]){0})
+
+/* Further replicas without a link are only counted. */
+#define REPLICA_ROWS_MAX 2
+
+struct result {
+	const struct action *a;
+	const struct model *m;
+	const struct group *g;
+	const struct node *master;
+	int64_t now_ms;
+	struct sheet_summary *s;
+};
+
+static void add_new_master(const struct result *r)
+{
+	const struct node *chosen = model_node(r->m, r->a->candidate_id);
+	size_t asked, naming = failover_sentinels_naming(r->m, r->g, r->master, &asked);
+	size_t known = group_sentinels_known(r->m, r->g);
+	bool is_other = chosen && chosen != r->master;
+	char text[SENTENCE_BYTES];
+
+	text_format(text, sizeof(text), "%s", ADDR(r->master));
+	if (is_other)
+		text_append(text, sizeof(text), ", not %s as chosen", ADDR(chosen));
+	if (naming < known)
+		text_append(text, sizeof(text), "; %zu of %zu Sentinels agree", naming, known);
+	else if (known > 0)
+		text_append(text, sizeof(text), "; all Sentinels agree");
+	summary_add_result(r->s, is_other || naming < known ? HEALTH_WARNING : HEALTH_OK, "master",
+			   "%s", text);
+}
+
+static void add_second_master(const struct result *r)
+{
+	struct second_master second = group_second_master(r->m, r->g);
+
+	if (second.kind > SECOND_REFUSES)
+		summary_add_result(r->s, HEALTH_CRITICAL, "second master",
+				   "%s still accepts writes, which WILL BE LOST",
+				   ADDR(second.node));
+}
+
+/* --- the result: what was lost ---------------------------------------------------------------- */
+
+static enum health describe_proof(const struct result *r, char out[SENTENCE_BYTES])
+{
+	const struct loss_proof *proof = &r->a->checked.loss;
+	const struct node *old = failover_old_master(r->a, r->m, r->g->deployment_id);
+	char bytes[UNITS_BYTES];
+
+	if (proof->kind == PROOF_NO_LOSS) {
+		text_format(out, SENTENCE_BYTES, "%s",
+			    action_overwrites(r->a) ? "no write to the old master" : "none");
+		return HEALTH_OK;
+	}
+	text_format(out, SENTENCE_BYTES, "unknown");
+	if (proof->kind == PROOF_AT_MOST)
+		text_append(out, SENTENCE_BYTES, ", at most %s", units_bytes(proof->bytes, bytes));
+	else if (proof->kind == PROOF_WRITABLE)
+		text_append(out, SENTENCE_BYTES, ": the old master has replica-read-only no");
+	else if (!failover_node_is_up(old))
+		text_append(out, SENTENCE_BYTES, ": the old master does not answer");
+	return HEALTH_WARNING;
+}
+
+/* Without a write pause there is no proof, and the comparison of the copies decides. */
+static enum health describe_verdict(const struct result *r, char out[SENTENCE_BYTES])
+{
+	const struct node *old = failover_old_master(r->a, r->m, r->g->deployment_id);
+	bool is_unseen = r->a->failover.effect.master_is_reported || r->master->info_at_ms == 0;
+	enum loss_verdict verdict = action_loss_verdict(r->a, r->m, r->g, out);
+
+	if (verdict == VERDICT_LOST)
+		return HEALTH_CRITICAL;
+	if (is_unseen && failover_node_serves(r->m, old)) {
+		text_format(out, SENTENCE_BYTES,
+			    "any writes to the old master since the promotion are LOST");
+		return HEALTH_WARNING;
+	}
+	return verdict == VERDICT_NO_LOSS ? HEALTH_OK : HEALTH_WARNING;
+}
+
+static void add_loss(const struct result *r)
+{
+	int64_t waited_ms = failover_waited_ms(r->a);
+	char text[SENTENCE_BYTES], time[UNITS_BYTES];
+	enum health health =
+	    r->a->checked.has_loss ? describe_proof(r, text) : describe_verdict(r, text);
+
+	if (waited_ms > 0)
+		text_append(text, sizeof(text), "; writes waited %s",
+			    units_duration(waited_ms, time));
+	summary_add_result(r->s, health, "data loss", "%s", text);
+}
+
+static void add_overwritten_copy(const struct result *r)
+{
+	const struct action_loss *loss = &r->a->loss;
+
+	if (!action_overwrites(r->a) || loss->is_saved)
+		return;
+	if (loss->level == OVERWRITE_BETTER)
+		summary_add_result(r->s, HEALTH_CRITICAL, "", "LOST at the resync: %s", loss->text);
+	else
+		summary_add_result(r->s, HEALTH_WARNING, "", "may be lost at the resync: %s",
+				   loss->text);
+}
+
+/* --- the result: what is left to do ----------------------------------------------------------- */
+
+/* A chain of replicas counts too, unless it exists because the action has skipped n. */
+static bool replicates(const struct result *r, const struct node *n)
+{
+	struct server_state state = server_state_of(r->m, n);
+	bool is_chained = server_is_linked(model_node(r->m, n->upstream_id)) &&
+			  !consent_is_refusal(action_skipped(r->a, r->m, n->id));
+
+	return state.role == ROLE_REPLICA && state.phase == SERVER_SERVING &&
+	       (n->upstream_id == r->master->id || is_chained);
+}
+
+static void add_unlinked(const struct result *r, const struct node *n)
+{
+	struct replication_fault fault;
+	char progress[PHASE_TEXT_BYTES];
+
+	if (node_is_busy(r->m, n)) {
+		node_phase_text(r->m, n, progress);
+		summary_add_result(r->s, HEALTH_WARNING, "replicas", "%s is syncing%s%s", ADDR(n),
+				   progress[0] ? ": " : "", progress);
+	} else if (!node_is_running(r->m, n)) {
+		summary_add_result(r->s, HEALTH_WARNING, "replicas", "%s does not answer", ADDR(n));
+	} else if (n->upstream_id == r->master->id &&
+		   replication_fault_of(r->m, n, r->now_ms, &fault)) {
+		summary_add_result(r->s, HEALTH_CRITICAL, "replicas", "%s: %s", ADDR(n),
+				   fault.text);
+	} else {
+		summary_add_result(r->s, HEALTH_WARNING, "replicas",
+				   "%s does not replicate from the new master yet", ADDR(n));
+	}
+}
+
+static void add_replicas(const struct result *r)
+{
+	size_t linked = 0, chained = 0, unlinked = 0;
+
+	FOR_EACH_MEMBER(n, r->m, r->g) {
+		if (n == r->master)
+			continue;
+		if (replicates(r, n) && n->upstream_id == r->master->id)
+			linked++;
+		else if (replicates(r, n))
+			chained++;
+		else if (consent_is_refusal(action_skipped(r->a, r->m, n->id)))
+			continue;
+		else if (++unlinked <= REPLICA_ROWS_MAX)
+			add_unlinked(r, n);
+	}
+	if (unlinked > REPLICA_ROWS_MAX)
+		summary_add_result(r->s, HEALTH_WARNING, "replicas", "%zu more without a link",
+				   unlinked - REPLICA_ROWS_MAX);
+	else if (unlinked == 0 && chained > 0)
+		summary_add_result(r->s, HEALTH_OK, "replicas",
+				   "%zu linked to the new master, %zu to another replica", linked,
+				   chained);
+	else if (unlinked == 0 && linked > 0)
+		summary_add_result(r->s, HEALTH_OK, "replicas", "%zu linked to the new master",
+				   linked);
+}
+
+static void add_skipped(const struct result *r)
+{
+	const struct consent *c = r->a->consent;
+	char obstacle[CONSENT_TEXT_BYTES];
+
+	for (size_t i = 0; i < c->count; i++) {
+		struct consent_answer answer = {c->servers[i].skipped, i};
+		const struct node *n = model_node(r->m, c->servers[i].node_id);
+
+		if (consent_is_refusal(answer) && !(n && replicates(r, n)))
+			summary_add_result(r->s, HEALTH_WARNING, "skipped", "%s",
+					   consent_text(c, answer, obstacle));
+	}
+}
+
+/* Adds the recovery plan's next step for this group, or for the whole deployment. */
+static void add_next_step(const struct result *r)
+{
+	const struct deployment *d = model_deployment(r->m, r->g->deployment_id);
+	const struct recovery_plan *plan = recovery_plan_of(r->m, d, r->now_ms);
+	const struct short_names names = {r->m, d->id};
+	const struct format_ctx format = {.m = r->m, .now_ms = r->now_ms, .names = &names};
+	struct plan_text text;
+
+	for (size_t i = 0; i < plan->step_count; i++) {
+		const struct plan_step *step = &plan->steps[i];
+
+		bool is_elsewhere = step->about.group_id != 0 && step->about.group_id != r->g->id;
+
+		if (!step->is_ready || is_elsewhere || step->about.is_access ||
+		    step->form == STEP_REDIRECT || step->form == STEP_SAVE_ROLE)
+			continue;
+		plan_outline(&format, step, &text);
+		summary_add_todo(r->s, text.text);
+		return;
+	}
+}
+
+static void add_todos(const struct result *r)
+{
+	bool is_standalone = model_deployment(r->m, r->g->deployment_id)->kind == KIND_REPLICATION;
+	char outage[SENTENCE_BYTES];
+
+	if (is_standalone && failover_is_another(r->m, r->a, r->master))
+		summary_add_todo(r->s,
+				 "point DNS, proxy, virtual IP or applications at the new master");
+	/* While writes fail, the row of the impact has the step that ends the outage. */
+	if (!action_leaves_outage(r->a, r->m, r->now_ms, outage))
+		add_next_step(r);
+	if (r->a->checked.files[0])
+		summary_add_result(r->s, HEALTH_WARNING, "config files", "%s", r->a->checked.files);
+}
+
+/* --- the result: the whole result ------------------------------------------------------------- */
+
+static bool shows_fault(const struct sheet_summary *s)
+{
+	for (size_t i = 0; i < s->result_count; i++)
+		if (s->results[i].health >= HEALTH_WARNING)
+			return true;
+	return false;
+}
+
+static void describe_promotion(const struct result *r)
+{
+	struct sheet_summary *s = r->s;
+
+	add_new_master(r);
+	add_second_master(r);
+	add_loss(r);
+	add_overwritten_copy(r);
+	add_replicas(r);
+	add_skipped(r);
+	add_todos(r);
+	if (r->a->stage == ACTION_VERIFIED) {
+		text_format(s->verdict, sizeof(s->verdict), "Done: %s is master", ADDR(r->master));
+		s->verdict_health = HEALTH_OK;
+		return;
+	}
+	if (!shows_fault(s))
+		summary_add_result(s, HEALTH_WARNING, "last check", "%s", r->a->outcome);
+	text_format(s->verdict, sizeof(s->verdict), "Promoted: %s is master, but read the warnings",
+		    ADDR(r->master));
+	s->verdict_health = HEALTH_WARNING;
+}
+
+static void describe_failure(const struct result *r)
+{
+	bool runs = node_is_running(r->m, r->master);
+
+	summary_add_result(r->s, runs ? HEALTH_OK : HEALTH_CRITICAL, "master", "still %s%s",
+			   ADDR(r->master), runs ? "" : ", which does not answer");
+	add_second_master(r);
+	if (r->a->checked.has_loss)
+		add_loss(r);
+	summary_add_result(r->s, HEALTH_WARNING, "cause", "%s", r->a->sheet.outcome);
+	add_next_step(r);
+	text_format(r->s->verdict, sizeof(r->s->verdict), "Failed: the master has not changed");
+	r->s->verdict_health = HEALTH_CRITICAL;
+}
+
+/* Adds the rows of a failover that has ended. */
+static void failover_describe_result(const struct action *a, const struct model *m, int64_t now_ms,
+				     struct sheet_summary *s)
+{
+	const struct node *promoted = model_node(m, a->new_master_id);
+	const struct group *g = model_group(m, promoted ? promoted->group_id : a->on.group_id);
+	const struct result r = {a, m, g, g ? model_node(m, g->master_id) : NULL, now_ms, s};
+
+	/* If the roles are unclear, or have changed again, only the whole outcome tells what happened. */
+	if (!action_is_over(a) || !r.master || server_is_replica(r.master) || a->sheet.is_cancelled)
+		return;
+	if (promoted == r.master && node_is_running(m, promoted))
+		describe_promotion(&r);
+	else if (!promoted && a->sheet.state == SHEET_FAILED &&
+		 !failover_is_another(m, a, r.master))
+		describe_failure(&r);
+}
+
+/* --- the decision and the checklist ----------------------------------------------------------- */
 
 /* A candidate lags if it lacks more than this many bytes, and this many seconds of writes. */
 #define LAG_BYTES   65536

@@ -67,7 +67,7 @@ static inline bool newcomer_has_step(const struct newcomer *p, enum join_step st
 	return p->steps >> step & 1;
 }
 
-/* --- newcomer_check.c --- */
+/* --- newcomer_inspect.c --- */
 
 /* True if the newcomer names the action's master as its own. */
 bool newcomer_follows_master(const struct action *a, const struct model *m);
@@ -95,8 +95,6 @@ void newcomer_command_replied(struct action *a, const struct model *m, size_t in
 bool newcomer_stop(struct action *a, int64_t now_ms);
 /* Ends the action, and lists what it has changed. */
 void newcomer_abort(struct action *a, enum action_stage stage, const char *why);
-
-/* --- newcomer_verify.c --- */
 
 /* True for a master with slots. While no slot is assigned, every master counts. */
 bool newcomer_is_voter(const struct deployment *d, const struct node *n);

@@ -48,15 +48,14 @@ struct setting_plan {
 };
 
 /* --- set_setting.c --- */
-/* Returns why the requested value must not be set now, or NULL. It writes into `why`. */
-const char *setting_obstacle(const struct action *a, const struct model *m, int64_t now_ms,
-			     char why[static SENTENCE_BYTES]);
 bool setting_member_falls(const struct action *a, const struct setting_member *member);
 /* Lists the scopes that Tab steps through, and returns their number. */
 size_t setting_scopes(const struct action *a, const struct model *m, enum setting_scope out[3]);
-enum sheet_state setting_awaits(const struct action *a);
 
-/* --- setting_memory.c --- */
+/* Counts the members whose CONFIG REWRITE got no reply. */
+size_t setting_unknown_rewrites(const struct setting_plan *p);
+
+/* --- setting_effects.c --- */
 /* True for the maxmemory of a cache, which evicts the excess. */
 bool setting_may_fall_below_use(const struct data_setting *s, const struct node *n);
 /* True if the value would make the member lose or refuse all keys. It then writes into `why`. */
@@ -66,7 +65,6 @@ void setting_warn_of_backlog_growth(struct action *a, const struct model *m);
 void setting_summarize_memory(const struct action *a, const struct model *m,
 			      struct sheet_summary *out);
 
-/* --- setting_buffers.c --- */
 /* Like setting_member_falls, but false if the server goes on to apply the same limits. */
 bool setting_member_falls_in_effect(const struct action *a, const struct model *m,
 				    const struct setting_member *member);
@@ -83,20 +81,5 @@ void setting_describe_result(struct action *a, const struct model *m);
 /* Appends the old values of the members that got a command: "32mb at A, B; 8mb at C". */
 void setting_append_old_values(const struct action *a, const struct model *m, char *out,
 			       size_t size);
-
-/* --- setting_run.c --- */
-/* Counts the members whose CONFIG REWRITE got no reply. */
-size_t setting_unknown_rewrites(const struct setting_plan *p);
-/* The functions of struct action_kind. */
-bool setting_command_at(const struct action *a, const struct model *m, size_t index,
-			struct action_command *out);
-bool setting_next_query(struct action *a, const struct model *m, int64_t now_ms,
-			struct action_query *out);
-void setting_query_replied(struct action *a, const struct model *m, const struct query_reply *r,
-			   int64_t now_ms);
-bool setting_next_command(struct action *a, const struct model *m, int64_t now_ms,
-			  struct action_command *out);
-void setting_command_replied(struct action *a, const struct model *m, size_t index,
-			     const struct action_reply *reply, int64_t now_ms);
 
 #endif

@@ -172,7 +172,6 @@ bool recovery_needs_journal(const struct recovery *r);
 /* Handles the reply to commands[index]. `text` is the server's error, or "". */
 void recovery_replied(struct recovery *r, size_t index, enum answer answer, const char *text);
 
-/* --- recovery_forecast.c --- */
 /* True if a repair of this bound journal would only hand over to the plan. Writes the reason. */
 bool recovery_would_hand_over(const struct journal *j, const struct model *m, const struct group *g,
 			      char reason[static SENTENCE_BYTES]);

@@ -50,30 +50,15 @@ bool recovery_detach_copies(struct recovery *r);
 /* Leaves the roles to the plan if the answer is a refusal, and else waits. Returns false. */
 bool recovery_hand_over(struct recovery *r, struct consent_answer answer, size_t unfit);
 
-/* --- recovery_roles.c, recovery_sentinel.c --- */
+/* --- recovery_roles.c --- */
 /* Adds the commands that correct the servers' roles, and sets r->result.master. Returns true if the
  * roles are already correct. */
 bool recovery_fix_roles(struct recovery *r);
-/* Adds the commands that give the servers the roles that the Sentinels report, and sets
- * r->result.master. Returns true if the roles are already correct. */
-bool recovery_fix_sentinel_roles(struct recovery *r);
-/* Points the old master and its remaining replicas at the promoted node. Returns true if they all
- * replicate from it already. */
-bool recovery_complete_promotion(struct recovery *r, size_t master);
 /* True if, in standalone replication, the old master has been master throughout the switchover. No
  * replica was promoted then, because the old master is demoted first. */
 bool recovery_never_stepped_down(const struct recovery *r);
-/* Makes the old master accept writes again. Returns true once it does. */
-bool recovery_roll_back(struct recovery *r);
 /* True if a Sentinel is in the middle of a failover of the group. */
 bool recovery_sentinel_is_busy(const struct recovery *r);
-
-/* --- recovery_verify.c --- */
-
-/* Checks links and files once r->result.master is settled. Returns true when the result is final. */
-bool recovery_verify(struct recovery *r);
-/* Handles a node's reply to the CONFIG REWRITE that saves its role. */
-void recovery_role_file_replied(struct recovery *r, size_t node, const struct action_reply *reply);
 
 /* --- recovery_settings.c --- */
 /* Adds the commands that restore settings and configuration files. Returns true if all of them are

@@ -6,7 +6,7 @@
  *              priority.
  *   CATCH_UP   Wait until the candidates have nearly caught up, so that the pause is short.
  *   TIMING     Wait until the Sentinel's next poll of the replica would come just after the
- *              promotion (sentinel_timing.c).
+ *              promotion (sentinel_leader.c).
  *   PAUSE      Send CLIENT PAUSE to the master: reads continue, writes wait. The pause is short and
  *              is renewed, so the master resumes by itself if redoubt dies.
  *   DRAIN      Wait until the candidates have every byte. On a timeout, send CLIENT UNPAUSE;
@@ -20,7 +20,7 @@
  *              master yet, but refuses writes with READONLY.
  *   PROMOTION  Wait until a replica reports that it is master. Point the other replicas at it
  *              immediately: a PING from the old master would put them ahead of the new one, and
- *              force a full resync (sentinel_replicas.c).
+ *              force a full resync (sentinel_promotion.c).
  *   EXPIRE     If no replica is promoted, shorten failover-timeout and wait until the Sentinel
  *              aborts; then restore the old master. An earlier rollback would lose writes, because
  *              the Sentinel would promote the replica as soon as it answers.
@@ -30,7 +30,7 @@
  *   REASSIGN   Send SENTINEL FAILOVER to another Sentinel if the leader stops before then.
  *   STEP_DOWN  Make the old master a replica and disconnect its clients in one transaction
  *              (step_down.h). No client gets READONLY or UNBLOCKED. If the new master is not
- *              identified yet, only park the old one (sentinel_step_down.c).
+ *              identified yet, only park the old one (sentinel_promotion.c).
  *   UNPAUSE    Lower the fence and send CLIENT UNPAUSE.
  *   REJOIN     Point a parked old master at the new one, once that is identified.
  *   REWRITE    Send CONFIG REWRITE to the old master, or a restart would make it master again.
@@ -92,12 +92,6 @@ bool sentinel_fence_probe_replied(struct action *a, const struct action_reply *r
  * if the action is no graceful Sentinel switchover. */
 const struct node *sentinel_switchover_steered(const struct action *a, const struct model *m,
 					       const struct group *g);
-/* Adds the settings that the switchover may change to a journal, after journal_begin. */
-void sentinel_switchover_journal(struct action *a, const struct model *m, const struct group *g,
-				 int64_t now_ms, struct journal *j);
-void sentinel_switchover_replied(struct action *a, const struct model *m, size_t index,
-				 const struct action_reply *reply, int64_t now_ms);
-void sentinel_switchover_progress(const struct action *a, struct journal *j);
 uint32_t sentinel_leader_node_to_list(struct action *a, const struct model *m,
 				      const struct group *g);
 /* Counts a Sentinel's clients from its CLIENT LIST, to choose the Sentinel that gets SENTINEL

@@ -161,18 +161,12 @@ struct sentinel_switchover {
 
 /* --- sentinel_switchover.c --- */
 
-extern const struct switchover_ops sentinel_switchover_ops;
 /* True while writes must stay paused at the old master, because any write that it accepted now
  * would be lost. */
 bool sentinel_switchover_holds_writes(const struct sentinel_switchover *s);
-/* False once the queued demotion is cancelled, or no longer needed. */
-bool sentinel_switchover_needs_safeguards(const struct sentinel_switchover *s);
 /* Writes the command of a stage. Returns false if the stage only waits, or has several commands. */
 bool sentinel_switchover_command(const struct action *a, const struct model *m,
 				 enum sentinel_stage stage, struct action_command *out);
-
-/* True if replica-priority and failover-timeout have their original values everywhere. */
-bool sentinel_switchover_is_restored(const struct sentinel_switchover *s);
 
 /* --- sentinel_fence.c --- */
 void sentinel_fence_describe(struct action *a, const struct model *m);
@@ -192,15 +186,11 @@ void sentinel_fence_replied(struct action *a, enum fence_state sent_in,
 /* --- sentinel_leader.c --- */
 /* True if no client depends on the Sentinel that runs the failover to find the master. */
 bool sentinel_leader_has_no_clients(struct sentinel_switchover *s);
-void sentinel_leader_choose(struct action *a, const struct model *m, const struct group *g);
 
-/* --- sentinel_timing.c --- */
 void sentinel_timing_wait(struct action *a, const struct model *m, const struct group *g,
 			  int64_t now_ms);
 
-/* --- sentinel_replicas.c: the replicas that are not promoted --- */
-void sentinel_replicas_list(struct sentinel_switchover *s, const struct model *m,
-			    const struct group *g);
+/* --- sentinel_promotion.c --- */
 /* Writes REPLICAOF for the next replica that needs it. Returns false if none does. */
 bool sentinel_replicas_next(struct action *a, const struct model *m, int64_t now_ms,
 			    struct action_command *out);
@@ -211,12 +201,6 @@ bool sentinel_replicas_next(struct action *a, const struct model *m, int64_t now
 struct consent_answer sentinel_replicas_check(const struct action *a, const struct model *m,
 					      enum role_change change);
 
-/* --- sentinel_replies.c --- */
-/* Updates the switchover's state from the demotion that is queued at the old master: whether it
- * still waits for the pause to end, or has already run. */
-void sentinel_switchover_check_demotion(struct action *a, int64_t now_ms);
-
-/* --- sentinel_step_down.c: the stages STEP_DOWN and REJOIN --- */
 bool sentinel_step_down_next(struct action *a, const struct model *m, int64_t now_ms,
 			     struct action_command *out);
 void sentinel_step_down_replied(struct action *a, const struct model *m, size_t part,
@@ -227,23 +211,6 @@ void sentinel_rejoin_replied(struct action *a, const struct model *m, enum answe
 			     int64_t now_ms);
 enum sentinel_stage sentinel_stage_after_unpause(const struct action *a, const struct model *m);
 
-/* --- sentinel_dialog.c --- */
-/* Formats the temporary settings that are not restored, as "; 127.0.0.1:6381 may still have ...".
- * Writes "" if all are restored. */
-void sentinel_switchover_format_unrestored(const struct action *a, const struct model *m, char *out,
-					   size_t size);
-
-/* --- sentinel_stages.c: enters the next stage when the current one is complete --- */
-/* Starts the first stage of the switchover. If the operator selected no replica, redoubt may choose
- * one that is nearer or shortens the pause. Later calls do nothing. */
-void sentinel_switchover_begin(struct action *a, const struct model *m, const struct group *g,
-			       int64_t now_ms);
-/* Enters the next stage if the model shows that the current one is complete, or aborts the
- * switchover if it cannot go on. g is NULL if no Sentinel monitors the group any more. */
-void sentinel_switchover_advance(struct action *a, const struct model *m, const struct group *g,
-				 int64_t now_ms);
-
-/* --- sentinel_promotion.c: the stages after SENTINEL FAILOVER --- */
 void sentinel_promotion_wait(struct action *a, const struct model *m, const struct group *g,
 			     int64_t now_ms);
 void sentinel_promotion_wait_for_sentinels(struct action *a, const struct model *m,
@@ -251,6 +218,12 @@ void sentinel_promotion_wait_for_sentinels(struct action *a, const struct model 
 /* Records whether the Sentinel that runs the failover lists the new master yet. */
 void sentinel_promotion_check_leader(struct action *a, const struct model *m,
 				     const struct group *g);
+
+/* --- sentinel_dialog.c --- */
+/* Formats the temporary settings that are not restored, as "; 127.0.0.1:6381 may still have ...".
+ * Writes "" if all are restored. */
+void sentinel_switchover_format_unrestored(const struct action *a, const struct model *m, char *out,
+					   size_t size);
 
 /* --- sentinel_timeout.c: makes the Sentinel abort or end its failover early --- */
 /* Stores a Sentinel's current failover-timeout in r, so that it can be restored later. v is that

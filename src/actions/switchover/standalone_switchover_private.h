@@ -64,8 +64,6 @@ struct standalone_switchover {
 	size_t other_count, more;
 };
 
-extern const struct switchover_ops standalone_switchover_ops;
-
 /* Returns the method's steps, terminated by STANDALONE_END. */
 const enum standalone_switchover_step *standalone_method_steps(enum standalone_method method);
 /*
@@ -76,10 +74,6 @@ bool standalone_step_command(const struct standalone_switchover *t,
 			     enum standalone_switchover_step step, const struct endpoint *to,
 			     struct action_command *out);
 
-/* --- standalone_plan.c --- */
-/* Updates the node ids of the old and the new master in the plan. They can change, because a node
- * id follows its address, and a virtual IP can move to another process. */
-void standalone_find_masters(struct action *a, const struct model *m);
 /* Fills t->others with the nodes that must replicate from the new master after the promotion. */
 void standalone_list_replicas(struct standalone_switchover *t, const struct model *m,
 			      const struct group *g);

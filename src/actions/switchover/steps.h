@@ -133,7 +133,7 @@ void steps_require_all_writes(struct action *a);
  * arrived after the pause began counts. */
 bool steps_has_all_writes(const struct steps *r, const struct node *n);
 
-/* --- proof and reporting: steps_format.c --- */
+/* --- proof and reporting --- */
 
 /* Sets r->full_syncs to the number of full resyncs that the new master has served. Call only with
  * an INFO that was read after the last replica connected to the new master. */
