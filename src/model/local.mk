@@ -62,12 +62,10 @@ libmodel_a_SOURCES += \
 	src/model/clients/client_errors.c src/model/clients/client_errors.h \
 	src/model/clients/client_list.c src/model/clients/client_list.h \
 	src/model/clients/clients.c src/model/clients/clients.h \
-	src/model/clients/command_traits.c src/model/clients/command_traits.h \
-	src/model/clients/error_sources.c
+	src/model/clients/command_traits.c src/model/clients/command_traits.h
 
 libmodel_a_SOURCES += \
 	src/model/cluster/agreement_cluster.c src/model/cluster/agreement_cluster.h \
-	src/model/cluster/apply_slot_keys.c \
 	src/model/cluster/apply_slot_stats.c \
 	src/model/cluster/cluster_store.h \
 	src/model/cluster/bus_reports.c src/model/cluster/bus_reports.h \
@@ -80,7 +78,6 @@ libmodel_a_SOURCES += \
 	src/model/cluster/nodes_digest.c src/model/cluster/nodes_digest.h \
 	src/model/cluster/reset.c src/model/cluster/reset.h \
 	src/model/cluster/slot_map.c \
-	src/model/cluster/slot_shares.c \
 	src/model/cluster/slot_text.c src/model/cluster/slot_text.h \
 	src/model/cluster/slots.c src/model/cluster/slots.h
 
@@ -103,12 +100,9 @@ libmodel_a_SOURCES += \
 libmodel_a_SOURCES += \
 	src/model/failover/failovers.c src/model/failover/failovers.h \
 	src/model/failover/failovers_cause.c \
-	src/model/failover/failovers_initiator.c \
-	src/model/failover/failovers_loss.c \
 	src/model/failover/failovers_members.c \
 	src/model/failover/failovers_result.c \
 	src/model/failover/failovers_sentinel.c \
-	src/model/failover/failovers_stall.c \
 	src/model/failover/failovers_store.h \
 	src/model/failover/group_failover.c src/model/failover/group_failover.h
 
@@ -125,14 +119,9 @@ libmodel_a_SOURCES += \
 	src/model/history/import_changes.c \
 	src/model/history/import_copies.c src/model/history/import_copies.h \
 	src/model/history/import_deployments.c \
-	src/model/history/import_failovers.c \
-	src/model/history/import_graphs.c \
 	src/model/history/import_peaks.c src/model/history/import_peaks.h \
-	src/model/history/import_identity.c \
 	src/model/history/import_logs.c src/model/history/import_logs.h \
 	src/model/history/import_lost_writes.c \
-	src/model/history/import_nodes.c \
-	src/model/history/import_slots.c \
 	src/model/history/past.c src/model/history/past.h
 
 libmodel_a_SOURCES += \
@@ -190,7 +179,6 @@ libmodel_a_SOURCES += \
 	src/model/sentinel/agreement_fields.h \
 	src/model/sentinel/agreement_cells.h \
 	src/model/sentinel/group_views.c \
-	src/model/sentinel/listed_facts.c \
 	src/model/sentinel/placement.c \
 	src/model/sentinel/reconcile.c src/model/sentinel/reconcile.h \
 	src/model/sentinel/sides.c src/model/sentinel/sides.h \

@@ -738,7 +738,7 @@ struct cluster {
 	uint32_t *owners;             /* node ids; owned */
 	size_t owner_count, owner_cap;
 	size_t assigned;              /* slots with an owner */
-	struct slot_shares *shares;   /* what each of them has: slot_shares.c; owned; NULL: nobody asked since the last change */
+	struct slot_shares *shares;   /* what each of them has: slot_map.c; owned; NULL: nobody asked since the last change */
 	uint32_t *spares;             /* a cache of analysis/maintenance/spare_replicas.c; owned */
 	size_t spare_count, spare_cap;
 	uint64_t spares_change;

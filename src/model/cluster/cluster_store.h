@@ -59,7 +59,4 @@ void nodes_digest_record(const struct model *m, struct deployment *d, const stru
  */
 void nodes_digest_confirm(struct model *m, struct deployment *d, const struct node *by);
 
-/* Stores the number of keys that remain in a slot, if n is migrating it. */
-void open_slot_record_keys(struct model *m, struct node *n, int64_t slot, int64_t keys);
-
 #endif

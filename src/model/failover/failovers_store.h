@@ -45,7 +45,7 @@ void failover_set_abort(struct failover_record *f, enum abort_cause c);
 bool failover_announced_by(const struct model *m, const struct failover_record *f, uint32_t id);
 bool failover_same_node(const struct model *m, uint32_t a, uint32_t b);
 
-/* --- what it costs (failovers_loss.c) --- */
+/* --- what it costs (failovers_result.c) --- */
 void failover_settle_loss(const struct model *m, struct failover_record *f);
 /* The old master has just answered INFO, perhaps long after the failover. */
 void failover_old_master_said(const struct model *m, struct failover_record *f, const struct node *old);
@@ -56,7 +56,7 @@ void failover_tell_loss(struct model *m, struct failover_record *f);
 void failover_fate_begin(const struct model *m, struct failover_record *f, const struct node *old);
 void failover_fate_settle(const struct model *m, struct failover_record *f);
 
-/* --- who started it (failovers_initiator.c) --- */
+/* --- who started it (failovers_cause.c) --- */
 void failovers_seek_starters(struct model *m);
 void failovers_take_starters(struct model *m, const struct observation *obs, const struct node *n);
 void failover_starter_expire(struct model *m, struct failover_record *f);

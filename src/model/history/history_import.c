@@ -1,3 +1,4 @@
+/* Imports the previous session into a new model (history_import.h). */
 #include "model/history/history_import.h"
 
 #include <stdlib.h>
@@ -5,14 +6,267 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/contact.h"
 #include "model/events/event_ring.h"
 #include "model/failover/failovers.h"
+#include "model/failover/failovers_store.h"
 #include "model/history/history_import_private.h"
 #include "model/history/import_peaks.h"
 #include "model/hooks.h"
 #include "model/series.h"
 #include "model/store.h"
-#include "model/contact.h"
+
+/* --- nodes ------------------------------------------------------------------------------------ */
+
+struct import_nodes {
+	struct import_node *items;
+	size_t count, cap;
+};
+
+static int by_address(const void *a, const void *b)
+{
+	const struct import_node *x = a, *y = b;
+	int order = endpoint_compare(&x->addr, &y->addr);
+
+	if (order != 0)
+		return order;
+	return (x->deployment_id > y->deployment_id) - (x->deployment_id < y->deployment_id);
+}
+
+static void add_node(struct import_nodes *a, const struct node *n, uint32_t deployment_id)
+{
+	struct import_node *to;
+
+	to = MEM_APPEND(a->items, a->count, a->cap);
+	*to = (struct import_node){
+	    .deployment_id = deployment_id, .group_id = n->group_id, .addr = n->addr};
+	memcpy(to->run_id, n->run_id, sizeof(to->run_id));
+	to->answer = n->answer;
+}
+
+static struct import_nodes *import_nodes_extract(const struct model *old,
+						 const uint32_t *deployment_map)
+{
+	struct import_nodes *a = mem_alloc(sizeof(*a));
+
+	FOR_EACH_MODEL_NODE(n, old)
+		if (deployment_map[n->deployment_id] != 0)
+			add_node(a, n, deployment_map[n->deployment_id]);
+	mem_sort(a->items, a->count, sizeof(*a->items), by_address);
+	return a;
+}
+
+/* accepts NULL */
+static void import_nodes_free(struct import_nodes *a)
+{
+	if (a)
+		free(a->items);
+	free(a);
+}
+
+/* Moves the imported nodes of deployment `from` to deployment `to`, after the two were merged.
+ * Does not sort again, because slot ranges point to the items. The order holds unless both
+ * deployments share an address. */
+static void import_nodes_move(struct import_nodes *a, uint32_t from, uint32_t to)
+{
+	for (size_t i = 0; a && from != to && i < a->count; i++)
+		if (a->items[i].deployment_id == from)
+			a->items[i].deployment_id = to;
+}
+
+const struct import_node *import_node_at(const struct import_nodes *a, uint32_t deployment_id,
+					 const struct endpoint *addr)
+{
+	const struct import_node key = {.deployment_id = deployment_id, .addr = *addr};
+
+	return a->count > 0 ? bsearch(&key, a->items, a->count, sizeof(key), by_address) : NULL;
+}
+
+/* --- the last ten minutes of each node's graphs ----------------------------------------------- */
+
+struct graph {
+	struct endpoint addr;
+	uint32_t deployment_id; /* id in the current session */
+	struct series *series;
+};
+
+struct import_graphs {
+	struct graph *items; /* sorted by address */
+	size_t count, cap;
+};
+
+static int by_addr(const void *a, const void *b)
+{
+	const struct graph *x = a, *y = b;
+
+	return endpoint_compare(&x->addr, &y->addr);
+}
+
+static void move_graph(struct import_graphs *a, struct node *n, uint32_t deployment_id)
+{
+	*MEM_APPEND(a->items, a->count, a->cap) =
+	    (struct graph){.addr = n->addr, .deployment_id = deployment_id, .series = n->series};
+	n->series = NULL;
+}
+
+static struct import_graphs *import_graphs_extract(struct model *old,
+						   const uint32_t *deployment_map, int64_t now_ms)
+{
+	struct import_graphs *a = mem_alloc(sizeof(*a));
+
+	for (size_t i = 0; i < old->node_count; i++) {
+		struct node *n = old->nodes[i];
+
+		if (!n || !n->series || deployment_map[n->deployment_id] == 0 ||
+		    !series_is_recent(n->series, now_ms))
+			continue;
+		series_fill(n->series, old->late_after_ms);
+		move_graph(a, n, deployment_map[n->deployment_id]);
+	}
+	mem_sort(a->items, a->count, sizeof(*a->items), by_addr);
+	return a;
+}
+
+/* Moves the previous session's graphs for n's address into n, up to until_ms. n may be NULL. */
+static void import_graphs_apply(struct import_graphs *a, struct node *n, int64_t until_ms)
+{
+	struct graph key, *found;
+
+	if (!n || a->count == 0)
+		return;
+	key.addr = n->addr;
+	found = bsearch(&key, a->items, a->count, sizeof(*a->items), by_addr);
+	if (!found || !found->series || found->deployment_id != n->deployment_id)
+		return;
+	series_cut(found->series, until_ms);
+	series_merge(&n->series, &found->series);
+	series_free(found->series);
+	found->series = NULL;
+}
+
+/* accepts NULL */
+static void import_graphs_free(struct import_graphs *a)
+{
+	for (size_t i = 0; a && i < a->count; i++)
+		series_free(a->items[i].series);
+	if (a)
+		free(a->items);
+	free(a);
+}
+
+/* --- a failover that began in the previous session and continued in this one ------------------ */
+
+/* Maximum time from the failover's last step to the end of the previous session. */
+#define MERGE_WINDOW_MS 10000
+
+static int64_t last_step_ms(const struct failover_record *f)
+{
+	int64_t last_ms = 0;
+
+	for (int step = 0; step < STEP_COUNT; step++) {
+		last_ms = f->step_ms[step] > last_ms ? f->step_ms[step] : last_ms;
+		last_ms = f->step_last_ms[step] > last_ms ? f->step_last_ms[step] : last_ms;
+	}
+	return last_ms;
+}
+
+static void merge_time(int64_t *at_ms, int64_t later_ms)
+{
+	if (*at_ms == 0)
+		*at_ms = later_ms;
+}
+
+static void merge_steps(struct failover_record *f, const struct failover_record *later)
+{
+	for (int step = 0; step < STEP_COUNT; step++) {
+		if (f->step_ms[step] != 0 || later->step_ms[step] == 0)
+			continue;
+		f->step_ms[step] = later->step_ms[step];
+		f->step_last_ms[step] = later->step_last_ms[step];
+		f->step_sources[step] = later->step_sources[step];
+	}
+	merge_time(&f->demoted_ms, later->demoted_ms);
+}
+
+static void merge_members(const struct model *m, struct failover_record *f,
+			  const struct failover_record *later)
+{
+	for (size_t i = 0; i < later->replica_count; i++) {
+		struct failover_replica *r = failover_replica(m, f, later->replicas[i].node_id);
+
+		if (!r)
+			continue;
+		merge_time(&r->sent_ms, later->replicas[i].sent_ms);
+		merge_time(&r->done_ms, later->replicas[i].done_ms);
+	}
+	for (size_t i = 0; i < later->observer_count; i++) {
+		const struct failover_observer *from = &later->observers[i];
+		struct failover_observer *o = failover_observer(m, f, from->node_id);
+
+		if (!o)
+			continue;
+		merge_time(&o->sdown_ms, from->sdown_ms);
+		merge_time(&o->odown_ms, from->odown_ms);
+		merge_time(&o->voted_ms, from->voted_ms);
+		merge_time(&o->switched_ms, from->switched_ms);
+	}
+}
+
+static void merge_record(const struct model *m, struct failover_record *f,
+			 const struct failover_record *later)
+{
+	merge_steps(f, later);
+	merge_members(m, f, later);
+	if (!f->new_master[0]) {
+		f->new_master_id = later->new_master_id;
+		memcpy(f->new_master, later->new_master, sizeof(f->new_master));
+	}
+	if (!f->leader[0]) {
+		f->leader_id = later->leader_id;
+		memcpy(f->leader, later->leader, sizeof(f->leader));
+	}
+	if (later->last_seq > f->last_seq)
+		f->last_seq = later->last_seq;
+	if (f->over)
+		return;
+	f->phase = later->phase;
+	f->phase_ms = later->phase_ms;
+	f->over = later->over || f->step_ms[STEP_ENDED] != 0;
+	f->over_ms = later->over ? later->over_ms : f->step_ms[STEP_ENDED];
+	if (f->step_ms[STEP_ENDED] == 0)
+		failover_set_abort(f, later->abort_cause);
+}
+
+/* A failover that began after f ended, or that redoubt started, is a separate failover. */
+static bool is_same(const struct failover_record *f, const struct failover_record *later)
+{
+	return later->group_id == f->group_id && later->cause != CAUSE_REDOUBT &&
+	       (f->step_ms[STEP_ENDED] == 0 || later->step_ms[STEP_TRY] <= f->step_ms[STEP_ENDED]);
+}
+
+/* Completes the imported failover f, which was still running when this session began, with this
+ * session's records of the same failover. Those records have ids above last_id. f->group_id must
+ * already be the group's id in this session. */
+static void import_merge_failover(struct model *m, struct failover_record *f, uint32_t last_id,
+				  int64_t until_ms)
+{
+	const struct failover_record *later;
+
+	if (last_step_ms(f) < until_ms - MERGE_WINDOW_MS)
+		return;
+	if (f->over_ms == 0)
+		f->over = false;
+	for (size_t age = 0; (later = failover_recent(m, age)) && later->id > last_id;) {
+		if (!is_same(f, later)) {
+			age++;
+			continue;
+		}
+		merge_record(m, f, later);
+		failover_drop(m, failover_recent(m, age));
+	}
+}
+
+/* --- the import ------------------------------------------------------------------------------- */
 
 /* Added to an imported group id until the group is linked to a current group. */
 #define OLD_ID_OFFSET 0x40000000u

@@ -11,14 +11,6 @@
  * address. Returns NULL if none match. The caller frees the array. */
 uint32_t *import_map_deployments(const struct model *m, const struct model *old);
 
-/* The last ten minutes of each node's graphs from the previous session. */
-struct import_graphs;
-struct import_graphs *import_graphs_extract(struct model *old, const uint32_t *deployment_map,
-					    int64_t now_ms);
-/* Moves the previous session's graphs for n's address into n, up to until_ms. n may be NULL. */
-void import_graphs_apply(struct import_graphs *a, struct node *n, int64_t until_ms);
-void import_graphs_free(struct import_graphs *a); /* accepts NULL */
-
 /* The ids and addresses of the previous session's nodes, used to recognize a deployment. */
 struct import_members;
 struct import_members *import_members_extract(const struct model *old,
@@ -60,10 +52,6 @@ struct import_node {
 	struct node_answer answer;
 };
 struct import_nodes;
-struct import_nodes *import_nodes_extract(const struct model *old, const uint32_t *deployment_map);
-void import_nodes_free(struct import_nodes *a); /* accepts NULL */
-/* Moves the imported nodes of deployment `from` to deployment `to`, after the two were merged. */
-void import_nodes_move(struct import_nodes *a, uint32_t from, uint32_t to);
 /* Returns the previous session's node at that address, or NULL. */
 const struct import_node *import_node_at(const struct import_nodes *a, uint32_t deployment_id,
 					 const struct endpoint *addr);
@@ -101,10 +89,6 @@ void import_log_group_changes(struct model *m, const struct deployment *d,
 void import_log_cluster_changes(struct model *m, const struct deployment *d,
 				const struct import_group *old_group,
 				const struct import_slots *slots);
-/* Logs the changes of slot owners between the sessions. Returns the number of masters that were
- * replaced. */
-size_t import_slots_log_changes(const struct import_slots *a, struct model *m,
-				const struct deployment *d);
 
 /* Identifies the imported events and failovers of one deployment. */
 struct import_range {
@@ -114,12 +98,5 @@ struct import_range {
 	uint32_t last_failover_id;
 };
 void import_drop(struct model *m, const struct import_range *past);
-
-/* Completes the imported failover f, which was still running when this session began, with this
- * session's records of the same failover. Those records have ids above last_id. f->group_id must
- * already be the group's id in this session. */
-struct failover_record;
-void import_merge_failover(struct model *m, struct failover_record *f, uint32_t last_id,
-			   int64_t until_ms);
 
 #endif
