@@ -8,10 +8,8 @@ libio_a_SOURCES += \
 	src/io/net/http_server.c src/io/net/http_server.h \
 	src/io/net/link.c src/io/net/link.h \
 	src/io/net/link_connect.c \
-	src/io/net/link_greeting.c \
 	src/io/net/link_io.c \
 	src/io/net/link_own.c \
-	src/io/net/link_pending.c \
 	src/io/net/link_private.h \
 	src/io/net/link_proxy.c \
 	src/io/net/link_route.c src/io/net/link_route.h \
@@ -33,35 +31,24 @@ libio_a_SOURCES += \
 	src/io/poll/schedule.c src/io/poll/schedule.h \
 	src/io/poll/watch.c src/io/poll/watch.h \
 	src/io/poll/watch_address.c \
-	src/io/poll/watch_announced.c \
-	src/io/poll/watch_applications.c \
-	src/io/poll/watch_brief.c \
+	src/io/poll/watch_large.c \
 	src/io/poll/watch_budget.c \
-	src/io/poll/watch_certificate.c \
 	src/io/poll/watch_change.c \
 	src/io/poll/watch_clients.c \
-	src/io/poll/watch_cluster_nodes.c \
-	src/io/poll/watch_commands.c \
 	src/io/poll/watch_connect_probe.c \
 	src/io/poll/watch_culprits.c \
 	src/io/poll/watch_groups.c \
-	src/io/poll/watch_hurry.c \
-	src/io/poll/watch_initiator.c \
 	src/io/poll/watch_link_age.c \
 	src/io/poll/watch_load.c \
-	src/io/poll/watch_logins.c \
 	src/io/poll/watch_observe.c \
 	src/io/poll/watch_credentials.c \
-	src/io/poll/watch_password.c \
 	src/io/poll/watch_poll.c \
 	src/io/poll/watch_private.h \
 	src/io/poll/watch_rdb_file.c \
 	src/io/poll/watch_replies.c \
 	src/io/poll/watch_retired.c \
-	src/io/poll/watch_sentinel_masters.c \
 	src/io/poll/watch_settings.c \
-	src/io/poll/watch_slots.c \
-	src/io/poll/watch_users.c
+	src/io/poll/watch_slots.c
 
 libio_a_SOURCES += \
 	src/io/probe/prober.c src/io/probe/prober.h \
@@ -71,23 +58,15 @@ libio_a_SOURCES += \
 
 libio_a_SOURCES += \
 	src/io/recording/keyframe.c src/io/recording/keyframe.h \
-	src/io/recording/keyframe_check.c \
 	src/io/recording/keyframe_events.c \
 	src/io/recording/keyframe_fields.c src/io/recording/keyframe_fields.h \
-	src/io/recording/keyframe_fields_clients.c \
 	src/io/recording/keyframe_fields_endpoint.c \
-	src/io/recording/keyframe_fields_failover.c \
-	src/io/recording/keyframe_fields_group.c \
 	src/io/recording/keyframe_fields_load.c \
-	src/io/recording/keyframe_fields_peaks.c \
 	src/io/recording/keyframe_fields_node.c \
 	src/io/recording/keyframe_fields_roll.c \
-	src/io/recording/keyframe_fields_stalls.c \
 	src/io/recording/keyframe_hooks.c \
 	src/io/recording/keyframe_private.h \
 	src/io/recording/keyframe_read.c \
-	src/io/recording/keyframe_reader.h \
-	src/io/recording/keyframe_schema.c \
 	src/io/recording/keyframe_wire.c \
 	src/io/recording/legacy_fields.c src/io/recording/legacy_fields.h \
 	src/io/recording/local_entry.c src/io/recording/local_entry.h \
@@ -107,7 +86,6 @@ libio_a_SOURCES += \
 	src/io/redis/bus_secret.c src/io/redis/bus_secret.h \
 	src/io/redis/certificate.c src/io/redis/certificate.h \
 	src/io/redis/client_list_parse.c src/io/redis/client_list_parse.h \
-	src/io/redis/clients.c \
 	src/io/redis/cluster.c src/io/redis/cluster.h \
 	src/io/redis/command.c \
 	src/io/redis/command_stats.c src/io/redis/command_stats.h \

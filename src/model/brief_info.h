@@ -1,6 +1,6 @@
 /*
  * A brief INFO has only the sections that show an outage. In a large deployment, it replaces most
- * polls of a healthy node (io/poll/watch_brief.c). The model keeps the other sections from the last
+ * polls of a healthy node (io/poll/watch_large.c). The model keeps the other sections from the last
  * full INFO, which is valid only while the node's state is unchanged.
  *
  * Handlers therefore always see a whole INFO. A brief reply that shows a change of state is

@@ -12,8 +12,8 @@
  * Re-entrance: callbacks may ask, free and retry any link, their own too. Each entry from the loop
  * counts in `depth`; a link freed inside is destroyed when the last entry is left.
  *
- * Here: reports, the way down, the hub and the interface. The way up is in link_connect.c and
- * link_greeting.c; what is asked and when it is late, in link_pending.c; bytes in link_io.c. */
+ * Here: reports, the way down, the hub and the interface. The way up is in link_connect.c;
+ * requests, their deadlines and bytes, in link_io.c. */
 #include "io/net/link_private.h"
 
 #include <errno.h>

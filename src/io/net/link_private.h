@@ -129,7 +129,7 @@ void link_lost(struct link *l, const char *reason); /* was up or not */
 /* As the deployment names it: what a map dials instead is nobody's name. */
 const struct endpoint *link_identity(const struct link *l);
 
-/* link_connect.c: from an address to a connection. */
+/* link_connect.c */
 
 void link_begin(struct link *l); /* an attempt, from the name on */
 void link_connected(struct link *l);
@@ -138,6 +138,15 @@ void link_continue_handshake(struct link *l);
 /* Tries the next address, or drops the link with this reason. */
 void link_connect_failed(struct link *l, const char *reason);
 void link_handshake_late(struct link *l);
+
+/* It is known by now that other credentials are right than those that this connection tried. */
+bool link_knows_better(const struct link *l);
+void link_on_auth_reply(struct link *l, const struct reply *reply);
+void link_on_kind_reply(struct link *l, const struct reply *reply);
+void link_on_trial_reply(struct link *l, const struct reply *reply);
+void link_on_ping_reply(struct link *l, const struct reply *reply);
+void link_on_subscribe_reply(struct link *l, const struct reply *reply);
+bool link_turned_away(struct link *l, enum server_error error, const struct reply *reply);
 
 /* link_proxy.c: through a proxy to the server. */
 
@@ -150,35 +159,18 @@ void link_continue_proxy(struct link *l);
 /* "proxy HOST:PORT: why" */
 void link_proxy_reason(const struct link *l, const char *why, char out[REASON_BYTES]);
 
-/* link_greeting.c: from a connection to a link that is up. */
-
-void link_start_greeting(struct link *l);
-/* It is known by now that other credentials are right than those that this connection tried. */
-bool link_knows_better(const struct link *l);
-void link_on_auth_reply(struct link *l, const struct reply *reply);
-void link_on_kind_reply(struct link *l, const struct reply *reply);
-void link_on_trial_reply(struct link *l, const struct reply *reply);
-void link_on_ping_reply(struct link *l, const struct reply *reply);
-void link_on_subscribe_reply(struct link *l, const struct reply *reply);
-bool link_turned_away(struct link *l, enum server_error error, const struct reply *reply);
-
-/* link_pending.c: requests and deadlines. */
+/* link_io.c */
 
 int64_t link_timeout_us(const struct link *l);
 /* The caller has appended, or appends in this turn, the command's bytes to out. */
 void link_push_request(struct link *l, enum request_kind kind, enum question q, const char *arg,
 		       uint32_t tag);
 void link_send_ping(struct link *l);
-void link_stamp_requests(struct link *l); /* all of them are being written now */
-struct request link_take_first(struct link *l);
 void link_fail_requests(struct link *l, enum answer failure);
 void link_unmark_dirty(struct link *l);
 void link_check_deadline(struct link *l);
 const char *link_seconds_text(int64_t ms, char out[32]);
 
-/* link_io.c: bytes and replies. */
-
-void link_read_some(struct link *l);
 void link_read_held(struct link *l); /* what the stream has already taken from the socket */
 void link_flush(struct link *l);
 void link_wipe_out(struct link *l);

@@ -1,8 +1,8 @@
 /* One entry a node of the model, with its links; one a group, with what was asked about it.
  *
- * Here: entries, their links, and the interface. What is asked when is in watch_poll.c, and in
- * watch_hurry.c where something is wrong; what becomes of the answers, in watch_observe.c; masters
- * and shards, in watch_groups.c.
+ * Here: entries, their links, and the interface. What is asked when is in watch_poll.c; what
+ * becomes of the answers, in watch_observe.c; masters and shards, and hurrying where something is
+ * wrong, in watch_groups.c.
  *
  * Nothing here follows the model at once: a sink call only sets a flag, and the ev_prepare step at
  * the end of the turn adds and drops links. So no link is freed, and no pointer into the model is

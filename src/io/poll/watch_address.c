@@ -1,16 +1,24 @@
-/* Finds a data node's address in its own network, when redoubt reaches the node through a forwarded
- * port and no Sentinel lists it. Uses the local address of the replication link (laddr, Redis
- * 6.2+), unless replica-announce-ip and -port override it. Local addresses also reveal a virtual IP. */
-#include "io/poll/watch_private.h"
-
+/* Finds the other addresses of a data node: the one in its own network, and those of the name that
+ * it announces. */
+#include <netdb.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/loopback.h"
 #include "base/number.h"
-#include "model/route.h"
+#include "io/net/resolver.h"
+#include "io/poll/watch_private.h"
 #include "io/redis/parse.h"
+#include "model/address.h"
 #include "model/endpoint/virtual_ip.h"
+#include "model/route.h"
+
+/* --- the address in its own network ----------------------------------------------------------- */
+
+/* Finds a data node's address in its own network, when redoubt reaches the node through a forwarded
+ * port and no Sentinel lists it. Uses the local address of the replication link (laddr, Redis
+ * 6.2+), unless replica-announce-ip and -port override it. Local addresses also reveal a virtual IP. */
 
 void watch_report_resolved(struct entry *e, const char *arg, const char *text)
 {
@@ -204,4 +212,63 @@ void watch_check_virtual_ip(struct entry *e)
 	    virtual_ip_is_possible(w->config.model, n))
 		e->has_checked_virtual_ip =
 		    watch_send(w, e->id, 4, argv, e->id, on_replica_clients, w);
+}
+
+/* --- the announced name ----------------------------------------------------------------------- */
+
+/*
+ * Resolves the host name that a target announces. redoubt connects to the target as it was given, so
+ * no connection looks that name up.
+ */
+
+/* --once does not wait longer for a name that it needs for no connection. */
+#define LOOKUP_WAIT_MS 1000
+
+void watch_format_addresses(const struct resolved *addrs, struct buf *out)
+{
+	char host[NI_MAXHOST];
+
+	for (size_t i = 0; i < addrs->count; i++)
+		if (getnameinfo((const struct sockaddr *)&addrs->addrs[i].addr, addrs->addrs[i].len,
+				host, sizeof(host), NULL, 0, NI_NUMERICHOST) == 0)
+			buf_addf(out, "%s%s", out->len ? " " : "", host);
+}
+
+static void on_resolved(const struct resolved *result, void *arg)
+{
+	struct entry *e = arg;
+	struct buf text = BUF_INIT;
+
+	e->announced_query = NULL;
+	if (result->error != 0)
+		return;
+	watch_format_addresses(result, &text);
+	watch_report_resolved(e, RESOLVED_ANNOUNCED, buf_str(&text));
+	buf_free(&text);
+}
+
+/* Behind a forwarded port, the name belongs to another network. */
+static bool needs_lookup(const struct entry *e, const struct node *n)
+{
+	if (!endpoint_is_set(&n->dial) || !endpoint_is_set(&n->addr) ||
+	    endpoint_is_numeric(&n->addr) || endpoint_is_unix(&n->addr) ||
+	    endpoint_equal(&n->addr, &e->announced))
+		return false;
+	return !endpoint_is_loopback(&n->dial) && !endpoint_is_unix(&n->dial);
+}
+
+void watch_resolve_announced(struct entry *e, const struct node *n)
+{
+	if (!needs_lookup(e, n))
+		return;
+	resolver_cancel(e->announced_query);
+	e->announced = n->addr;
+	e->announced_ms = clock_mono_ms();
+	e->announced_query =
+	    resolver_query(e->watch->resolver, n->addr.host, n->addr.port, on_resolved, e);
+}
+
+bool watch_announced_is_due(const struct entry *e)
+{
+	return e->announced_query && clock_mono_ms() - e->announced_ms < LOOKUP_WAIT_MS;
 }

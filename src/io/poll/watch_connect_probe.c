@@ -1,11 +1,16 @@
-/* Tests whether a master still accepts new connections: see model/connect_probe.h. */
-#include "io/poll/watch_private.h"
-
+/* Makes additional connections, to learn what the existing ones hide. */
+#include "analysis/reach/edges.h"
 #include "base/clock.h"
-#include "model/connect_probe.h"
 #include "io/net/address_map.h"
+#include "io/poll/watch_private.h"
+#include "io/redis/certificate.h"
+#include "io/redis/parse.h"
 #include "model/address.h"
 #include "model/announced.h"
+#include "model/certificate.h"
+#include "model/connect_probe.h"
+
+/* --- whether a master still accepts new connections: see model/connect_probe.h ---------------- */
 
 #define MAX_NODES 100
 /* Delays before the next test connection. */
@@ -96,4 +101,122 @@ void watch_knock(struct entry *e)
 	e->knock = link_new_knock(e->link, e->knocks_announced ? &addr : NULL, &callbacks);
 	if (!e->knock_cannot_resume)
 		link_resume_tls(e->knock, e->knock_session);
+}
+
+/* --- TLS certificates ------------------------------------------------------------------------- */
+
+/* Reports TLS certificates to the model, and repeats the handshake periodically: see
+ * model/certificate.h. */
+
+void watch_note_handshake(struct entry *e, const struct link *l)
+{
+	const struct certificate_facts *facts = link_certificate(l);
+	struct observation obs = {.question = ASK_CERTIFICATE,
+				  .node_id = e->id,
+				  .recv_ms = clock_mono_ms(),
+				  .wall_ms = clock_wall_ms(),
+				  .rtt_us = -1};
+	struct certificate_reply reply;
+
+	if (!facts)
+		return;
+	e->handshake_ms = obs.recv_ms;
+	obs.raw = certificate_reply(facts, &reply);
+	parse_reply(e->watch->parser, obs.raw, &obs);
+	watch_give(e->watch, &obs);
+}
+
+/* Does not retry a failed handshake: the command link reports whether the server is reachable. */
+static void on_handshake_state(struct link *l, enum link_state state, enum server_error error,
+			       const char *reason, void *owner)
+{
+	struct entry *e = owner;
+
+	(void)error;
+	(void)reason;
+	if (state < LINK_UP)
+		return;
+	watch_note_handshake(e, l);
+	link_free(l);
+	e->handshake = NULL;
+}
+
+void watch_look_at_certificate(struct entry *e)
+{
+	static const struct link_callbacks callbacks = {.state = on_handshake_state};
+	const struct model *m = e->watch->config.model;
+	const struct node *n = model_node(m, e->id);
+	int64_t now_ms = model_now_ms(m);
+
+	if (!n || e->handshake || !e->link || !link_is_tls(e->link) ||
+	    !certificate_is_due(m, n, e->handshake_ms, now_ms))
+		return;
+	e->handshake_ms = now_ms;
+	e->handshake = link_new_handshake(e->link, &callbacks);
+}
+
+/* --- passwords -------------------------------------------------------------------------------- */
+
+/* Makes new connections where a password hides a change: existing connections stay logged in when a
+ * server gets one, and a server that has refused redoubt's has no connection that could break. */
+
+#define POLL_INTERVAL_MS 3000
+
+static void on_anonymous_state(struct link *l, enum link_state state, enum server_error error,
+			       const char *reason, void *owner)
+{
+	struct entry *e = owner;
+	const struct link_facts with_password = {.state = LINK_UP};
+	struct observation obs = {.question = ASK_LINK,
+				  .node_id = e->id,
+				  .recv_ms = clock_mono_ms(),
+				  .wall_ms = clock_wall_ms(),
+				  .rtt_us = -1,
+				  .u.link = &with_password};
+	bool has_password = state == LINK_AUTH_ERROR || (state == LINK_UP && !link_is_open(l));
+
+	(void)error;
+	(void)reason;
+	if (state < LINK_UP)
+		return;
+	link_free(l);
+	e->greeting = NULL;
+	if (has_password && e->link && link_is_up(e->link))
+		watch_give(e->watch, &obs);
+}
+
+void watch_look_for_password(struct entry *e)
+{
+	static const struct link_callbacks callbacks = {.state = on_anonymous_state};
+	const struct model *m = e->watch->config.model;
+	const struct node *n = model_node(m, e->id);
+	int64_t now_ms = model_now_ms(m);
+
+	if (!n || e->greeting || !e->link || now_ms < e->greeting_ms ||
+	    !server_lacks_password(m, n))
+		return;
+	e->greeting_ms = now_ms + POLL_INTERVAL_MS;
+	e->greeting = link_new_twin(e->link, &callbacks);
+}
+
+void watch_recheck_rejection(struct entry *e)
+{
+	const struct model *m = e->watch->config.model;
+	const struct node *n = model_node(m, e->id);
+
+	if (!n || !e->link)
+		return;
+	bool is_missed = reach_is_missed(m, n);
+
+	/* Only once for each loss, because the server logs every refused login. */
+	if (is_missed && !e->was_missed)
+		link_retry_now(e->link);
+	e->was_missed = is_missed;
+}
+
+size_t watch_login(const struct watch *w, uint32_t node_id)
+{
+	const struct entry *e = watch_find_up(w, node_id);
+
+	return e ? link_login(e->link) : CREDENTIALS_NO_LOGIN;
 }

@@ -8,6 +8,8 @@
 #include "io/poll/schedule.h"
 #include "io/poll/watch.h"
 
+#define DENIED_RETRY_MS 600000 /* each denial adds to the server's ACL LOG */
+
 #define NODES_FROM_ALL_MAX 100 /* in clusters up to this size all are asked for CLUSTER NODES */
 
 /* Of CLUSTER NODES, kept instead of the text, which is 100 kB in a large cluster. */
@@ -48,7 +50,7 @@ struct entry { /* a node that is watched */
 	unsigned generation;     /* of the last reconcile that met it */
 	uint64_t asked, done;    /* bits by question, since the link came up */
 	uint16_t action_errors;  /* for the next observation */
-	bool accepts_sections, was_brief; /* watch_brief.c */
+	bool accepts_sections, was_brief; /* watch_large.c */
 	int64_t full_until_ms;   /* no brief INFO before this time */
 	struct request_budget budget;
 	bool have_cluster_info;
@@ -72,7 +74,7 @@ struct entry { /* a node that is watched */
 	int64_t config_refused_ms; /* 0: it was not */
 	int64_t settings_ms;     /* watch_settings.c asks not before that */
 	bool settings_round;     /* its questions are on their way */
-	struct link *greeting;   /* a second link that watch_password.c makes for a moment; owned */
+	struct link *greeting;   /* a second link that watch_connect_probe.c makes for a moment; owned */
 	int64_t greeting_ms;     /* the next one is not made before this time */
 	bool was_missed;         /* by its peers in the last round, while it refused our login */
 	struct link *knock;      /* a second link that watch_connect_probe.c makes for a moment; owned */
@@ -82,11 +84,11 @@ struct entry { /* a node that is watched */
 	tls_session *knock_session; /* the TLS session of the last test connection; owned, or NULL */
 	bool knock_cannot_resume; /* test connections use full handshakes until the command link reconnects */
 	int64_t command_info_ms; /* after a refusal of COMMAND INFO: when it may be sent again */
-	int64_t users_ms;        /* watch_users.c asked last; after a refusal a later time; 0: never */
+	int64_t users_ms;        /* watch_settings.c asked last; after a refusal a later time; 0: never */
 	int64_t compared_round;  /* watch_settings.c; 0: none yet on this connection */
 	bool was_compared;       /* on any connection */
 	bool acl_list_refused, relay_refused;
-	int64_t logins_ms;       /* watch_logins.c sent ACL LIST last */
+	int64_t logins_ms;       /* watch_settings.c sent ACL LIST last */
 	int64_t switchover_until_ms; /* a switchover needs its logins until then; 0: none has read them */
 	bool logins_differ;      /* in its group, at the last reply */
 	bool has_asked_commands; /* on this connection */
@@ -102,7 +104,7 @@ struct entry { /* a node that is watched */
 	bool has_checked_virtual_ip;
 	enum { ADDRESS_OPEN, ADDRESS_WAITS, ADDRESS_TOLD } address; /* its own, of a target that nobody lists */
 	uint16_t own_port;
-	struct endpoint announced; /* the name that watch_announced.c looked up last */
+	struct endpoint announced; /* the name that watch_address.c looked up last */
 	struct resolver_query *announced_query;
 	int64_t announced_ms;
 };
@@ -203,11 +205,16 @@ void watch_try_other_way(struct entry *e, enum server_error error);
 /* A data node of a set that no Sentinel is known to watch, or too few for their quorum. */
 bool watch_is_plain(const struct entry *e);
 
-/* watch_groups.c: masters and shards */
+/* watch_groups.c */
 
 void watch_init_groups(struct watch *w);
 struct group_entry *watch_find_group(const struct watch *w, uint32_t group_id);
 void watch_forget_groups(struct watch *w);
+
+void watch_init_hurry(struct watch *w);
+bool watch_take_hurry_token(struct watch *w, enum question q);
+void watch_follow_promotion(struct watch *w); /* a replica was selected */
+
 /* watch_retired.c */
 void watch_follow_retired(struct watch *w);
 void watch_forget_retired(struct watch *w);
@@ -249,7 +256,7 @@ void watch_poll_changes(struct watch *w, const struct deployment *d);
 /* If n has just returned, polls a peer that still reports it down. n may be NULL. */
 void watch_poll_reporter(struct watch *w, const struct node *n);
 
-/* watch_brief.c: fewer INFO sections in large deployments */
+/* watch_large.c */
 
 /* Sends a brief INFO if that is enough. Returns the bits of the questions that it replaces in this round. */
 uint64_t watch_poll_briefly(struct entry *e);
@@ -257,7 +264,25 @@ uint64_t watch_poll_briefly(struct entry *e);
 bool watch_accept_info(struct entry *e, struct observation *obs);
 void watch_note_version(struct entry *e); /* after each full INFO */
 
-/* watch_address.c: which address a target has in its own network */
+/* It said something that it had not said before. */
+void watch_sentinel_has_news(struct entry *e);
+/* After each INFO of a Sentinel. */
+void watch_note_masters(struct entry *e, const struct reply *info);
+/* False: what it said last still holds, by its INFO. */
+bool watch_masters_are_due(const struct entry *e);
+/* In how many rounds lists of replicas and Sentinels are asked for once. */
+unsigned watch_lists_every(const struct watch *w);
+
+struct nodes_digest watch_digest_nodes(const char *text, size_t len);
+/* True if no line of CLUSTER NODES has waited long for a pong at server_ms, by the server's clock. */
+bool watch_pings_are_recent(const char *text, size_t len, int64_t server_ms);
+/* True when the model was told the same by this node a moment ago: nothing to parse. Else obs has the digest, and
+ * is `again` if other nodes have just said the same. */
+bool watch_knows_nodes(struct entry *e, const struct reply *reply, struct observation *obs);
+/* Of such a reply the line of who was asked, in *out. */
+const struct reply *watch_own_line(const struct reply *reply, struct reply *out);
+
+/* watch_address.c */
 
 void watch_ask_address(struct entry *e); /* after each INFO */
 void watch_check_virtual_ip(struct entry *e); /* after each INFO */
@@ -265,7 +290,6 @@ bool watch_address_is_due(const struct entry *e); /* for --once */
 /* Gives the model an ASK_RESOLVED with that argument, which may be NULL. */
 void watch_report_resolved(struct entry *e, const char *arg, const char *text);
 
-/* watch_announced.c */
 struct resolved;
 void watch_format_addresses(const struct resolved *addrs, struct buf *out);
 void watch_resolve_announced(struct entry *e, const struct node *n);
@@ -276,35 +300,27 @@ void watch_ask_settings(struct entry *e, enum question answered);
 void watch_note_settings(struct entry *e, const struct observation *obs, bool is_barred); /* after each reply */
 bool watch_compared_is_pending(const struct entry *e);
 
-/* --- watch_connect_probe.c --- */
-void watch_knock(struct entry *e); /* after each INFO */
-
-/* --- watch_credentials.c --- */
-
-void watch_update_credentials(struct watch *w); /* before links to new nodes are made */
-
-/* --- watch_password.c --- */
-/* Reconnects at once to a server that refused our login, if its peers have just lost it. */
-void watch_recheck_rejection(struct entry *e);
-void watch_look_for_password(struct entry *e); /* after each INFO */
-
-/* --- watch_users.c --- */
-
-/* --- watch_logins.c --- */
-void watch_ask_acl_rules(struct entry *e, const struct node *n);
 /* Returns ACL LIST without password hashes, in *out; or the reply itself if it is an error. */
 const struct reply *watch_strip_acl_rules(struct entry *e, const char *arg, const struct reply *reply, struct reply *out);
 /* Call after a reply to ASK_ACL_RULES has been applied. */
 void watch_note_logins(struct entry *e, const struct observation *obs);
-/* Polls more often while the logins in n's group differ. */
-void watch_recheck_logins(struct entry *e, const struct node *n);
+
 void watch_ask_users(struct entry *e);
 void watch_note_users(struct entry *e, bool is_barred); /* after each answer */
 
-/* watch_certificate.c: when certificates expire */
+/* --- watch_connect_probe.c --- */
+void watch_knock(struct entry *e); /* after each INFO */
+
+/* Reconnects at once to a server that refused our login, if its peers have just lost it. */
+void watch_recheck_rejection(struct entry *e);
+void watch_look_for_password(struct entry *e); /* after each INFO */
 
 void watch_note_handshake(struct entry *e, const struct link *l); /* after each report of a link */
 void watch_look_at_certificate(struct entry *e);                  /* after each INFO */
+
+/* --- watch_credentials.c --- */
+
+void watch_update_credentials(struct watch *w); /* before links to new nodes are made */
 
 /* watch_slots.c: keys of slots, while that matters */
 
@@ -327,7 +343,7 @@ void watch_ask_with_look(struct entry *e); /* behind the INFO of --once's second
 /* Returns a slow log without users' data, in *out; or the reply itself if it is an error. */
 const struct reply *watch_strip_log(struct entry *e, const struct reply *reply, struct reply *out);
 
-/* watch_culprits.c: which client is at fault */
+/* watch_culprits.c */
 
 void watch_ask_culprits(struct entry *e); /* after each INFO */
 void watch_note_culprits(struct entry *e, enum question q, bool is_barred);
@@ -335,23 +351,7 @@ void watch_note_culprits(struct entry *e, enum question q, bool is_barred);
 const struct reply *watch_pick_culprits(struct entry *e, enum question q, const struct reply *reply,
 					struct reply *out);
 
-/* watch_applications.c: clients by application */
-
-void watch_ask_applications(struct entry *e); /* after each INFO and commandstats */
-void watch_look_for_monitor(struct entry *e); /* after each INFO */
-const struct reply *watch_pick_function(const struct reply *reply, struct reply *out);
-/* Returns the summary of that reply, in *out; or the reply itself if it is an error. */
-const struct reply *watch_pick_applications(struct entry *e, const struct reply *reply, struct reply *out);
-
-/* watch_initiator.c: who started a failover by hand */
-
 void watch_ask_starters(struct watch *w);
-/* watch_link_age.c; call after each INFO. */
-void watch_ask_link_ages(struct watch *w, uint32_t node_id);
-
-/* watch_commands.c: call with a reply to CLIENT LIST; e may be NULL. */
-void watch_ask_about_commands(struct entry *e, const struct reply *list);
-void watch_note_command_info(struct entry *e, bool is_barred);
 /* Of a reply to that the few lines that matter, in *out; or the reply itself. */
 const struct reply *watch_pick_starters(struct watch *w, const struct reply *reply, struct reply *out);
 /* After that command: a failover. Its link says for a while who sent it, to other redoubts. */
@@ -360,48 +360,30 @@ void watch_name_link(struct entry *e, int argc, const char *const *argv);
 void watch_introduce(struct entry *e);
 void watch_drop_names(struct watch *w); /* where the while is over */
 
-/* watch_hurry.c: more often where something is wrong */
+/* watch_clients.c */
 
-void watch_init_hurry(struct watch *w);
-void watch_set_hurry(struct watch *w, bool wanted, int64_t now_ms);
-bool watch_take_hurry_token(struct watch *w, enum question q);
-void watch_follow_promotion(struct watch *w); /* a replica was selected */
+void watch_ask_applications(struct entry *e); /* after each INFO and commandstats */
+void watch_look_for_monitor(struct entry *e); /* after each INFO */
+const struct reply *watch_pick_function(const struct reply *reply, struct reply *out);
+/* Returns the summary of that reply, in *out; or the reply itself if it is an error. */
+const struct reply *watch_pick_applications(struct entry *e, const struct reply *reply, struct reply *out);
 
-/* watch_observe.c: replies */
-
-extern const struct link_callbacks watch_command_callbacks, watch_event_callbacks;
-void watch_abandon_actions(struct watch *w, uint32_t node_id);
-
-/* watch_clients.c: who is connected to a node */
+/* Call with a reply to CLIENT LIST; e may be NULL. */
+void watch_ask_about_commands(struct entry *e, const struct reply *list);
+void watch_note_command_info(struct entry *e, bool is_barred);
 
 /* False: that reply is to something else. reply is NULL where there was none. */
 bool watch_take_clients(struct watch *w, uint32_t token, const struct reply *reply, enum answer failure);
 void watch_abandon_censuses(struct watch *w, uint32_t node_id);
 void watch_forget_censuses(struct watch *w); /* calls nothing back */
 
-/* watch_sentinel_masters.c: SENTINEL MASTERS of hundreds, while all is well */
+/* watch_link_age.c */
+void watch_ask_link_ages(struct watch *w, uint32_t node_id); /* after each INFO */
 
-/* It said something that it had not said before. */
-void watch_sentinel_has_news(struct entry *e);
-/* After each INFO of a Sentinel. */
-void watch_note_masters(struct entry *e, const struct reply *info);
-/* False: what it said last still holds, by its INFO. */
-bool watch_masters_are_due(const struct entry *e);
-/* In how many rounds lists of replicas and Sentinels are asked for once. */
-unsigned watch_lists_every(const struct watch *w);
+/* watch_observe.c: replies */
 
-/* watch_cluster_nodes.c: CLUSTER NODES that says nothing new */
-
-uint64_t watch_hash(uint64_t h, const char *s, size_t len);
-
-struct nodes_digest watch_digest_nodes(const char *text, size_t len);
-/* True if no line of CLUSTER NODES has waited long for a pong at server_ms, by the server's clock. */
-bool watch_pings_are_recent(const char *text, size_t len, int64_t server_ms);
-/* True when the model was told the same by this node a moment ago: nothing to parse. Else obs has the digest, and
- * is `again` if other nodes have just said the same. */
-bool watch_knows_nodes(struct entry *e, const struct reply *reply, struct observation *obs);
-/* Of such a reply the line of who was asked, in *out. */
-const struct reply *watch_own_line(const struct reply *reply, struct reply *out);
+extern const struct link_callbacks watch_command_callbacks, watch_event_callbacks;
+void watch_abandon_actions(struct watch *w, uint32_t node_id);
 
 /* watch_rdb_file.c: returns the answer to CONFIG GET with the value of CONFIG_UNREAD_DUMP in place of the server's folder. */
 struct picked_dump {

@@ -14,7 +14,6 @@
 #define OPEN_INTERVAL_MS  1900 /* every second poll at the default interval */
 #define STATS_INTERVAL_MS 20000
 #define VIEW_TIMEOUT_MS   3000
-#define DENIED_RETRY_MS   600000 /* each denial adds to the server's ACL LOG */
 
 void watch_count_open_slot(struct entry *e)
 {

@@ -110,7 +110,7 @@ struct event_changes {
 	const struct event_log *log;
 };
 
-/* --- keyframe_wire.c, keyframe_read.c and keyframe_schema.c --------------------------------------------- */
+/* --- keyframe_wire.c and keyframe_read.c -------------------------------------------------------------- */
 
 #define STATE_MAGIC       "redoubt state 1\n"
 #define STATE_RECORDS_MAX 128
@@ -158,10 +158,5 @@ extern const struct state_hook state_hook_node_ids, state_hook_forwards, state_h
     state_hook_failovers, state_hook_event_capacity, state_hook_keys, state_hook_history,
     state_hook_slot_owners, state_hook_slot_figures, state_hook_series_line;
 extern const struct state_hook state_hook_event_changes; /* keyframe_events.c */
-
-/* --- keyframe_check.c ----------------------------------------------------------------------------- */
-
-/* What the rest of the model relies on: ids, members, groups; makes what is derived from them. */
-bool state_settle(struct model *m, struct buf *err);
 
 #endif
