@@ -1,21 +1,17 @@
 #include "actions/action/manager_warning.h"
 
-#include <string.h>
-
 #include "base/text.h"
 #include "model/endpoint/virtual_ip.h"
 #include "model/failover/manager.h"
-
-#define LABEL "manager"
 
 static void add_row(struct sheet *s, enum health health, const char *text)
 {
 	size_t count = s->line_count;
 
 	for (size_t i = 0; i < count; i++)
-		if (strcmp(s->lines[i].label, LABEL) == 0)
+		if (s->lines[i].subject == ABOUT_MANAGER)
 			return;
-	sheet_line_add(s, health, LABEL, "%s", text);
+	sheet_subject_add(s, health, ABOUT_MANAGER, "%s", text);
 	if (s->line_count > count)
 		s->lines[count].is_pinned = true;
 }

@@ -135,9 +135,9 @@ static void describe_backup(struct action *a, const struct model *m, const struc
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "disk", "check for up to %s of free space: a failed save stops writes",
 			       units_bytes(n->info.used_memory_bytes, used));
 	if (a->on.step.intent == INTENT_LAST_BACKUP && !a->by_commands)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "this version cannot pause them: stop its clients first");
+		sheet_subject_add(&a->sheet, HEALTH_WARNING, ABOUT_WRITES, "this version cannot pause them: stop its clients first");
 	else if (!a->by_commands && node_says_master(n))
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "they continue, and the backup lacks later ones: stop its clients first");
+		sheet_subject_add(&a->sheet, HEALTH_WARNING, ABOUT_WRITES, "they continue, and the backup lacks later ones: stop its clients first");
 	if (!a->by_commands)
 		return;
 	a->words.impact = "writes wait until it is stopped or demoted, at most 10 minutes after the save";
@@ -235,7 +235,7 @@ static void describe_result(struct action *a, const struct node *n)
 	}
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "instead", "%s --rdb FILE needs no disk there, with repl-diskless-sync", cli_name());
 	if (failure_stops_writes(n))
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "writes", "fail with MISCONF until a save succeeds, or "
+		sheet_subject_add(&a->sheet, HEALTH_CRITICAL, ABOUT_WRITES, "fail with MISCONF until a save succeeds, or "
 			       "stop-writes-on-bgsave-error is set to no");
 }
 

@@ -314,8 +314,8 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 
 	if (!n || !a->plan || !find_half_open(m, n, &h))
 		return;
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%s: %s",
-		       half_open_text(&h, text, sizeof(text)), half_open_impact(&h));
+	sheet_subject_add(&a->sheet, HEALTH_WARNING, ABOUT_PRESENT, "%s: %s",
+			  half_open_text(&h, text, sizeof(text)), half_open_impact(&h));
 	if (describe_keys(a, m))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "to do",
 			       "finish the migration: " FINISH_IT);

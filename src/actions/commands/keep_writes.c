@@ -115,12 +115,13 @@ static void describe_old_backlog(struct action *a, const struct model *m, const 
 	endpoint_format(&old->addr, addr);
 	units_bytes(all > 0 ? all : 0, all_text);
 	if (!node_answers(old))
-		sheet_line_add(&a->sheet, HEALTH_OK, "writes",
-			       "%s does not answer; redoubt reads its backlog when it does", addr);
+		sheet_subject_add(&a->sheet, HEALTH_OK, ABOUT_WRITES,
+				  "%s does not answer; redoubt reads its backlog when it does",
+				  addr);
 	else if (missing == 0)
-		sheet_line_add(&a->sheet, HEALTH_OK, "writes",
-			       "the backlog of %s still has all %s since the failover", addr,
-			       all_text);
+		sheet_subject_add(&a->sheet, HEALTH_OK, ABOUT_WRITES,
+				  "the backlog of %s still has all %s since the failover", addr,
+				  all_text);
 	else
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "missing",
 			       "the first %s of %s have left the backlog of %s. The rest can be "

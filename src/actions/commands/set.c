@@ -159,10 +159,10 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		if (n == NULL || !group_view_answers(m, v))
 			continue;
 		if (value == FACT_UNKNOWN)
-			sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%s has not reported its %s",
+			sheet_subject_add(&a->sheet, HEALTH_WARNING, ABOUT_PRESENT, "%s has not reported its %s",
 				       endpoint_format(&n->addr, addr), s->param.name);
 		else
-			sheet_line_add(&a->sheet, HEALTH_OK, "now", "%s  %s %lld",
+			sheet_subject_add(&a->sheet, HEALTH_OK, ABOUT_PRESENT, "%s  %s %lld",
 				       endpoint_format(&n->addr, addr), s->param.name, (long long)value);
 	}
 	text_format(missed, sizeof(missed), "it keeps its own %s; set it again when it is back", s->param.name);

@@ -136,8 +136,9 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 
 	if (!p || !n || !node_script(n))
 		return;
-	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "now", "%s blocks it%s: no client is served",
-		       p->script, units_for(now_ms, n->info_at_ms, since));
+	sheet_subject_add(&a->sheet, HEALTH_CRITICAL, ABOUT_PRESENT,
+			  "%s blocks it%s: no client is served", p->script,
+			  units_for(now_ms, n->info_at_ms, since));
 	script_senders_text(n, client, sizeof(client));
 	if (client[0])
 		sheet_line_add(&a->sheet, HEALTH_OK, "sent by", "likely %s", client);

@@ -48,15 +48,15 @@ static void say_promoted(struct action *a, const struct model *m, const struct f
 {
 	char addr[ENDPOINT_TEXT_BYTES], by[ENDPOINT_TEXT_BYTES], ago[UNITS_BYTES];
 	if (!f->known)
-		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "promoted", "not known: %s", f->text);
+		sheet_subject_add(&a->sheet, HEALTH_UNKNOWN, ABOUT_CANDIDATE, "not known: %s", f->text);
 	else if (f->eligible == 0 && waits_for_info(f))
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "promoted",
+		sheet_subject_add(&a->sheet, HEALTH_CRITICAL, ABOUT_CANDIDATE,
 			       "none yet: wait up to 10 s for the Sentinel to poll the replicas; until then it answers NOGOODSLAVE");
 	else if (f->eligible == 0)
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "promoted",
+		sheet_subject_add(&a->sheet, HEALTH_CRITICAL, ABOUT_CANDIDATE,
 			       "none: no replica can be promoted, so the Sentinel will refuse with NOGOODSLAVE. Press Esc, then ! for the plan");
 	else
-		sheet_line_add(&a->sheet, promotion_health(f), "promoted",
+		sheet_subject_add(&a->sheet, promotion_health(f), ABOUT_CANDIDATE,
 			       "%s%s%s (as Sentinel %s sees it, %s ago)",
 			       f->candidate_id != 0 ? address_of(m, f->candidate_id, addr) : "",
 			       f->candidate_id != 0 ? ": " : "", f->text,
@@ -108,7 +108,7 @@ static void say_farther(struct action *a, const struct model *m, const struct gr
 static void say_preferred(struct action *a, const struct model *m, const struct group *g, const struct node *preferred)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
-	sheet_line_add(&a->sheet, HEALTH_OK, "promoted",
+	sheet_subject_add(&a->sheet, HEALTH_OK, ABOUT_CANDIDATE,
 		       "%s: %s (without +config|set the Sentinel chooses)",
 		       endpoint_format(&preferred->addr, addr), ranking_explain(m, g, preferred));
 	say_farther(a, m, g, ranking_farther(m, g, preferred));
@@ -130,10 +130,10 @@ static void say_chosen(struct action *a, const struct model *m, const struct gro
 		return; /* likewise */
 	const char *why = picked ? "selected by you" : ranking_explain(m, g, chosen);
 	if (kind == KIND_CLUSTER)
-		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%s (with %zu slots): %s",
+		sheet_subject_add(&a->sheet, HEALTH_OK, ABOUT_CANDIDATE, "%s (with %zu slots): %s",
 			       endpoint_format(&chosen->addr, addr), slot_count_of(d, g->master_id), why);
 	else
-		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%s: %s",
+		sheet_subject_add(&a->sheet, HEALTH_OK, ABOUT_CANDIDATE, "%s: %s",
 			       endpoint_format(&chosen->addr, addr), why);
 	say_farther(a, m, g, far);
 }
@@ -166,13 +166,13 @@ static void say_risk(struct action *a, const struct model *m, const struct group
 	int64_t bytes = loss_with(f, candidate_id), ms = 1000;
 	char text[UNITS_BYTES], seconds[UNITS_BYTES];
 	if (bytes == FACT_UNKNOWN || node_is_out_of_sight(master)) {
-		sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk", "not known: the master %s",
+		sheet_subject_add(&a->sheet, HEALTH_WARNING, ABOUT_RISK, "not known: the master %s",
 			       bytes == FACT_UNKNOWN ? "has not reported its replicas" : "may still accept writes");
 		return;
 	}
 	if (master != NULL && master->repl_rate_bytes_s > 0)
 		ms = (int64_t)((double)bytes * 1000.0 / master->repl_rate_bytes_s);
-	sheet_detail_add(&a->sheet, bytes > 0 ? HEALTH_WARNING : HEALTH_OK, "at risk",
+	sheet_subject_add(&a->sheet, bytes > 0 ? HEALTH_WARNING : HEALTH_OK, ABOUT_RISK,
 		       "up to %s of writes (%s) that the replica has not acknowledged",
 		       units_bytes(bytes, text), units_duration(ms < 1000 ? 1000 : ms, seconds));
 }
@@ -180,7 +180,7 @@ static void say_risk(struct action *a, const struct model *m, const struct group
 /* Without its answer there is no consent: the cluster fails over by itself meanwhile, or nothing happens. */
 static void say_no_consent(struct action *a)
 {
-	sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk",
+	sheet_subject_add(&a->sheet, HEALTH_WARNING, ABOUT_RISK,
 		       "the master does not answer, so writes cannot be paused: those not replicated "
 		       "are lost (size unknown)");
 }
@@ -190,7 +190,7 @@ static void say_safe(struct action *a, enum deployment_kind kind)
 	const char *how = kind == KIND_SENTINEL ? "failover-timeout at most; meanwhile the other Sentinels may "
 			"report the paused master down" :
 						  "5 s at most";
-	sheet_detail_add(&a->sheet, HEALTH_OK, "at risk",
+	sheet_subject_add(&a->sheet, HEALTH_OK, ABOUT_RISK,
 		       "nothing: the master pauses writes until the replica has them all (%s)", how);
 }
 

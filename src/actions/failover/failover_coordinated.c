@@ -69,8 +69,9 @@ void failover_describe_coordinated(struct action *a, const struct model *m, cons
 	endpoint_format(&old->addr, addr);
 	if (master_status == MASTER_PAUSED) {
 		availability_of_writes(m, g, &s);
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "writes", "paused for %s at %s: %s",
-			       units_duration(c->paused_ms, age), addr, s.advice);
+		sheet_subject_add(&a->sheet, HEALTH_CRITICAL, ABOUT_WRITES,
+				  "paused for %s at %s: %s", units_duration(c->paused_ms, age),
+				  addr, s.advice);
 	} else if (master_status == MASTER_NEVER_STARTED) {
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "master",
 			       "%s does not start it: the Sentinels' own user there "

@@ -184,8 +184,8 @@ static void describe_pause(struct action *a, const struct model *m, const struct
 	int round_trips = !pauses ? 0 : PAUSE_ROUND_TRIPS + (master->info.blocked_clients > 0);
 
 	a->failover.effect.pause_ms = steps_predict_pause_ms(m, g, PAUSE_BASE_MS, round_trips);
-	sheet_line_add(&a->sheet, HEALTH_OK, "writes", "wait %.1f s",
-		       (double)a->failover.effect.pause_ms / 1000.);
+	sheet_subject_add(&a->sheet, HEALTH_OK, ABOUT_WRITES, "wait %.1f s",
+			  (double)a->failover.effect.pause_ms / 1000.);
 }
 
 void cluster_switchover_describe(struct action *a, const struct model *m, const struct group *g)

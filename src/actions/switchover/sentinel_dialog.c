@@ -88,10 +88,10 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 		return;
 	a->failover.effect.pause_ms = steps_predict_pause_ms(m, model_group(m, a->on.group_id),
 							     PAUSE_BASE_MS, PAUSE_ROUND_TRIPS);
-	sheet_line_add(&a->sheet, HEALTH_OK, "writes",
-		       "wait %.1f s (%.1f s at most if redoubt dies); none is lost",
-		       (double)a->failover.effect.pause_ms / 1000.,
-		       (double)s->run.limit_ms / 1000.);
+	sheet_subject_add(&a->sheet, HEALTH_OK, ABOUT_WRITES,
+			  "wait %.1f s (%.1f s at most if redoubt dies); none is lost",
+			  (double)a->failover.effect.pause_ms / 1000.,
+			  (double)s->run.limit_ms / 1000.);
 	describe_fence(a, m);
 	sheet_line_add(&a->sheet, HEALTH_OK, "clients",
 		       "see one closed connection, and query the Sentinels again");
@@ -250,8 +250,8 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 	client_impact_describe(a, m);
 	describe_steps(a);
 	if (sentinel_switchover_holds_writes(s))
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
-			       (double)(now_ms - s->run.paused_ms) / 1000.);
+		sheet_subject_add(&a->sheet, HEALTH_WARNING, ABOUT_WRITES, "wait for %.1f s",
+				  (double)(now_ms - s->run.paused_ms) / 1000.);
 }
 
 /* --- result ----------------------------------------------------------------------------------- */

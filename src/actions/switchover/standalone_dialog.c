@@ -83,13 +83,13 @@ static void describe_clients(struct action *a, const struct model *m, const stru
 	double pause_s = (double)a->failover.effect.pause_ms / 1000.;
 
 	if (t->method == METHOD_PAUSE && t->run.down.how != STEP_DOWN_BARE)
-		sheet_line_add(&a->sheet, HEALTH_OK, "writes",
-			       "wait %.1f s; none is lost. Clients see one closed connection",
-			       pause_s);
+		sheet_subject_add(&a->sheet, HEALTH_OK, ABOUT_WRITES,
+				  "wait %.1f s; none is lost. Clients see one closed connection",
+				  pause_s);
 	else
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes",
-			       "wait %.1f s; none is lost. Clients get errors: UNBLOCKED, READONLY",
-			       pause_s);
+		sheet_subject_add(
+		    &a->sheet, HEALTH_WARNING, ABOUT_WRITES,
+		    "wait %.1f s; none is lost. Clients get errors: UNBLOCKED, READONLY", pause_s);
 }
 
 /* In standalone replication, the operator must point the applications at the new master. */
@@ -417,8 +417,8 @@ void standalone_switchover_follow(struct action *a, const struct model *m, int64
 		for (size_t i = 0; i < t->other_count; i++)
 			describe_replica(a, m, &t->others[i]);
 	if (t->run.paused_ms != 0 && t->run.released_ms == 0)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
-			       (double)(now_ms - t->run.paused_ms) / 1000.);
+		sheet_subject_add(&a->sheet, HEALTH_WARNING, ABOUT_WRITES, "wait for %.1f s",
+				  (double)(now_ms - t->run.paused_ms) / 1000.);
 	client_impact_describe(a, m);
 	if (t->run.step != STANDALONE_END || client_impact_waits(a, now_ms))
 		return;

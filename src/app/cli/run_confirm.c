@@ -49,12 +49,8 @@ static void print_line(const struct sheet_line *line)
 /* True for the key lines that are repeated after a long dialog, whose top may have scrolled off. */
 static bool is_decisive(const struct sheet_line *line)
 {
-	static const char *const labels[] = {"promoted", "writes", "at risk"};
-
-	for (size_t i = 0; i < sizeof(labels) / sizeof(labels[0]); i++)
-		if (strcmp(line->label, labels[i]) == 0)
-			return true;
-	return line->health == HEALTH_CRITICAL;
+	return line->subject == ABOUT_CANDIDATE || line->subject == ABOUT_WRITES ||
+	       line->subject == ABOUT_RISK || line->health == HEALTH_CRITICAL;
 }
 
 static void print_dialog(const struct sheet *s)

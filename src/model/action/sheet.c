@@ -10,6 +10,7 @@ static struct sheet_line *new_line(struct sheet *s, enum sheet_line_kind kind, e
 	if (s->line_count == SHEET_LINES_MAX)
 		return NULL;
 	struct sheet_line *line = &s->lines[s->line_count++];
+	line->subject = ABOUT_OTHER;
 	line->look = LOOK_FACT;
 	line->kind = kind;
 	line->health = health;
@@ -26,6 +27,22 @@ void sheet_line_add(struct sheet *s, enum health health, const char *label, cons
 	va_start(ap, fmt);
 	if (line != NULL)
 		text_vformat(line->text, sizeof(line->text), fmt, ap);
+	va_end(ap);
+}
+
+void sheet_subject_add(struct sheet *s, enum health health, enum sheet_subject subject, const char *fmt, ...)
+{
+	static const char *const labels[] = {
+	    [ABOUT_OTHER] = "",       [ABOUT_CANDIDATE] = "promoted", [ABOUT_WRITES] = "writes",
+	    [ABOUT_RISK] = "at risk", [ABOUT_MANAGER] = "manager",    [ABOUT_PRESENT] = "now",
+	};
+	struct sheet_line *line = new_line(s, subject == ABOUT_RISK ? SHEET_DETAIL : SHEET_FACT, health, labels[subject]);
+	va_list ap;
+	if (line == NULL)
+		return;
+	line->subject = subject;
+	va_start(ap, fmt);
+	text_vformat(line->text, sizeof(line->text), fmt, ap);
 	va_end(ap);
 }
 
@@ -77,7 +94,7 @@ void sheet_lines_before(struct sheet *s, const char *heading)
 	s->line_count++;
 	for (size_t i = 0; i < s->line_count; i++) {
 		s->lines[i].before = true;
-		if (strcmp(s->lines[i].label, "now") == 0)
+		if (s->lines[i].subject == ABOUT_PRESENT)
 			text_format(s->lines[i].label, sizeof(s->lines[i].label), "before");
 	}
 }

@@ -35,7 +35,18 @@ enum sheet_line_look {
 	LOOK_COMMAND,  /* for a shell, so its addresses are never replaced by names */
 };
 
+/* The lines that code has to find again. Each subject has a fixed label. */
+enum sheet_subject {
+	ABOUT_OTHER,
+	ABOUT_CANDIDATE, /* which server is promoted */
+	ABOUT_WRITES,    /* whether they wait or fail */
+	ABOUT_RISK,      /* the writes that can be lost; a detail */
+	ABOUT_MANAGER,   /* another failover manager */
+	ABOUT_PRESENT,   /* the state that the action changes */
+};
+
 struct sheet_line {
+	enum sheet_subject subject;
 	enum sheet_line_look look;
 	enum sheet_line_kind kind;
 	enum health health; /* how it is drawn */
@@ -73,6 +84,8 @@ struct sheet {
 };
 
 void sheet_line_add(struct sheet *s, enum health health, const char *label, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
+void sheet_subject_add(struct sheet *s, enum health health, enum sheet_subject subject, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
 /* Adds nothing if the dialog already has that text. */
 void sheet_line_add_once(struct sheet *s, enum health health, const char *label, const char *text);
