@@ -222,52 +222,102 @@ static bool a_sentinel_can_act(const struct chain *c)
 	return false;
 }
 
-static enum plan_form sentinel_form(struct chain *c, const struct node *n,
-				    const struct failover_state *s)
+/* A form of promotion, and the gates (enum gate) that it adds to its chain. */
+struct route {
+	enum plan_form form;
+	unsigned needs, provides;
+};
+
+static bool must_await_a_sentinel(const struct chain *c)
 {
-	const struct readiness *r = &s->readiness;
-	const struct readiness_reason *why = s->blocker;
-	enum standing sentinel = best_sentinel(c);
+	enum standing best = best_sentinel(c);
+
+	return best != STANDING_RUNNING && best != STANDING_GONE && best != STANDING_OPAQUE;
+}
+
+/* The candidate is a master already. Its promotion is complete if no Sentinel is left to point at it. */
+static struct route route_of_master(const struct chain *c)
+{
+	if (sentinels_are_gone(c))
+		return (struct route){.form = STEP_PROMOTE};
+	return (struct route){.form = STEP_REPOINT, .provides = GATE_VOTE};
+}
+
+static bool is_promoted_by_repointing(const struct chain *c, const struct node *n)
+{
 	struct repoint_plan repoint;
 
-	if (sentinel != STANDING_RUNNING && sentinel != STANDING_GONE &&
-	    sentinel != STANDING_OPAQUE) {
-		c->needs |= GATE_SENTINEL;
-		c->provides = 0;
-		c->isolated = NULL;
-		return node_says_master(n) ? STEP_REPOINT : STEP_PROMOTE;
-	}
-	/* No Sentinel is left to point at n, so its promotion is complete. */
-	if (node_says_master(n) && sentinel == STANDING_GONE)
-		return STEP_PROMOTE;
-	if (node_says_master(n)) {
-		c->provides = GATE_VOTE;
-		return STEP_REPOINT;
-	}
 	repoint_plan_of(c->p->m, c->g, &repoint);
-	if (repoint.obstacle == REPOINT_POSSIBLE && repoint.master_id == n->id)
-		return STEP_PROMOTE_UNLISTED;
-	if (n->id == c->g->master_id || was_started_to_compare(chain_master(c)) ||
-	    readiness_reason(r, PROBLEM_PROMOTION_REFUSED))
-		return STEP_PROMOTE_DIRECTLY;
-	if (chain_is_ready(c) && readiness_reason(r, PROBLEM_SENTINELS_TILT) &&
-	    !a_sentinel_can_act(c) && !may_elect_worse(c))
-		return STEP_AWAIT_SENTINELS;
-	if (why &&
-	    (why->problem.kind == PROBLEM_NO_CANDIDATE || why->problem.kind == PROBLEM_DISK_BARS))
-		c->needs |= GATE_CANDIDATE;
-	if (!chain_is_ready(c))
-		return STEP_PROMOTE;
+	return repoint.obstacle == REPOINT_POSSIBLE && repoint.master_id == n->id;
+}
 
+static bool must_bypass_sentinels(const struct chain *c, const struct node *n,
+				  const struct readiness *r)
+{
+	return n->id == c->g->master_id || was_started_to_compare(chain_master(c)) ||
+	       readiness_reason(r, PROBLEM_PROMOTION_REFUSED);
+}
+
+static bool may_await_end_of_tilt(const struct chain *c, const struct readiness *r)
+{
+	return chain_is_ready(c) && readiness_reason(r, PROBLEM_SENTINELS_TILT) &&
+	       !a_sentinel_can_act(c) && !may_elect_worse(c);
+}
+
+static bool lacks_candidate(const struct readiness_reason *blocker)
+{
+	return blocker && (blocker->problem.kind == PROBLEM_NO_CANDIDATE ||
+			   blocker->problem.kind == PROBLEM_DISK_BARS);
+}
+
+/* Prefers SENTINEL FAILOVER, unless it could run now and would not promote n. */
+static struct route route_of_replica(const struct chain *c, const struct node *n,
+				     const struct failover_state *s)
+{
+	if (lacks_candidate(s->blocker))
+		return (struct route){.form = STEP_PROMOTE, .needs = GATE_CANDIDATE};
+	if (!chain_is_ready(c))
+		return (struct route){.form = STEP_PROMOTE};
 	bool awaits_poll = sentinel_poll_due_ms(c, n) != 0;
 
 	if (!awaits_poll && a_sentinel_can_act(c) &&
 	    (sentinels_would_keep(c) || is_eligible_after_poll(c)))
-		return STEP_PROMOTE;
-	c->provides = GATE_VOTE;
-	return (awaits_poll || has_just_returned(c, n)) && !may_elect_worse(c)
-		   ? STEP_AWAIT_PEERS
-		   : STEP_PROMOTE_DIRECTLY;
+		return (struct route){.form = STEP_PROMOTE};
+	bool may_wait = (awaits_poll || has_just_returned(c, n)) && !may_elect_worse(c);
+
+	return (struct route){.form = may_wait ? STEP_AWAIT_PEERS : STEP_PROMOTE_DIRECTLY,
+			      .provides = GATE_VOTE};
+}
+
+static struct route sentinel_route(const struct chain *c, const struct node *n,
+				   const struct failover_state *s)
+{
+	if (must_await_a_sentinel(c))
+		return (struct route){.form = node_says_master(n) ? STEP_REPOINT : STEP_PROMOTE,
+				      .needs = GATE_SENTINEL};
+	if (node_says_master(n))
+		return route_of_master(c);
+	if (is_promoted_by_repointing(c, n))
+		return (struct route){.form = STEP_PROMOTE_UNLISTED};
+	if (must_bypass_sentinels(c, n, &s->readiness))
+		return (struct route){.form = STEP_PROMOTE_DIRECTLY};
+	if (may_await_end_of_tilt(c, &s->readiness))
+		return (struct route){.form = STEP_AWAIT_SENTINELS};
+	return route_of_replica(c, n, s);
+}
+
+/* Adds the route's gates to the chain, and returns its form. */
+static enum plan_form take_route(struct chain *c, struct route route)
+{
+	c->needs |= route.needs;
+	if (route.provides)
+		c->provides = route.provides;
+	/* The Sentinel's return cannot also wait for this chain. */
+	if (route.needs & GATE_SENTINEL) {
+		c->provides = 0;
+		c->isolated = NULL;
+	}
+	return route.form;
 }
 
 static enum plan_form standalone_form(struct chain *c, const struct node *n)
@@ -288,7 +338,7 @@ static enum plan_form manual_form(struct chain *c, const struct node *n,
 				  const struct failover_state *s)
 {
 	if (c->p->d->kind == KIND_SENTINEL)
-		return sentinel_form(c, n, s);
+		return take_route(c, sentinel_route(c, n, s));
 	if (c->p->d->kind != KIND_CLUSTER)
 		return standalone_form(c, n);
 	if (node_says_master(n))

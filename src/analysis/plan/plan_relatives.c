@@ -74,17 +74,21 @@ const struct node *choose_beside_relative(const struct chain *c, const struct no
 }
 
 /* A master that has lost its data erases that of its replicas, however long the answer takes. */
-static void ask(struct chain c, const struct node *relative)
+static void save_during_question(struct chain c)
 {
 	const struct node *master = chain_master(&c);
-	struct chain backup = c;
 
 	if (c.future && node_says_master(master) && node_says_replica(c.future) &&
 	    needs_backup(&c, c.future, master))
-		add_backup(&backup, c.future, master);
-	struct draft *step = chain_add(&c, STEP_CONFIRM_RELATIVE, master, relative);
+		add_backup(&c, c.future, master);
+}
 
-	step->server.fallback_id = c.future ? c.future->id : master->id;
+static void ask_about_relative(const struct chain *c, const struct node *relative)
+{
+	const struct node *master = chain_master(c);
+	struct draft *step = chain_add(c, STEP_CONFIRM_RELATIVE, master, relative);
+
+	step->server.fallback_id = c->future ? c->future->id : master->id;
 	step->server.withholds_steps = true;
 }
 
@@ -118,7 +122,8 @@ void plan_following(struct chain *c)
 		struct chain question = *c;
 
 		question.future = find_best(c, STANDING_OFF, relative);
-		ask(question, relative);
+		save_during_question(question);
+		ask_about_relative(&question, relative);
 		c->future = NULL;
 		return;
 	}
@@ -198,10 +203,12 @@ static void guard_new_master(struct chain c, const struct draft *step)
 		return;
 	}
 	plan_withhold(c.p, c.g->id, makes_master);
-	if (belongs)
+	if (belongs) {
 		chain_add(&c, STEP_CHOOSE_MASTER, relative, c.future)->server.has_own_data = true;
-	else
-		ask(c, relative);
+		return;
+	}
+	save_during_question(c);
+	ask_about_relative(&c, relative);
 }
 
 /* --- two running masters ---------------------------------------------------------------------- */
