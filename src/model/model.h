@@ -948,9 +948,6 @@ size_t model_node_count(const struct model *m);
 /* That an operator's command was refused for want of that permission ("+sentinel|failover"); NULL: not
  * since it last worked. */
 const struct refusal *node_action_refusal(const struct node *n, const char *permission);
-/* Its last INFO is what it says now: it came by the connection that is up, and was not refused since.
- * False: what is known of it is the last good word, and shown as that or not at all. */
-bool node_answers(const struct node *n);
 /* Since when we have lost it; 0: we have not, or never had it. */
 int64_t node_lost_since(const struct node *n);
 /* When its process started, by its uptime; 0: unknown. */

@@ -619,16 +619,6 @@ int64_t node_lost_since(const struct node *n)
 	return n->link.last_reply_ms != 0 || n->info_at_ms != 0 ? n->link.lost_ms : 0;
 }
 
-bool node_answers(const struct node *n)
-{
-	if (n->link.state != LINK_UP || n->info_at_ms == 0 || n->info_at_ms < n->link.since_ms)
-		return false;
-	for (size_t i = 0; i < n->refusal_count; i++)
-		if (n->refusals[i].question == ASK_INFO && n->refusals[i].at_ms > n->info_at_ms)
-			return false;
-	return true;
-}
-
 static bool says_role(const struct node *n, enum role role)
 {
 	if (n->link.state != LINK_UP || n->info_at_ms == 0)

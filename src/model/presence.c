@@ -24,6 +24,16 @@ enum presence node_presence(const struct node *n)
 	}
 }
 
+bool node_answers(const struct node *n)
+{
+	if (n->link.state != LINK_UP || n->info_at_ms == 0 || n->info_at_ms < n->link.since_ms)
+		return false;
+	for (size_t i = 0; i < n->refusal_count; i++)
+		if (n->refusals[i].question == ASK_INFO && n->refusals[i].at_ms > n->info_at_ms)
+			return false;
+	return true;
+}
+
 bool node_is_connected(const struct node *n)
 {
 	return node_presence(n) == PRESENCE_ANSWERS;

@@ -1,6 +1,17 @@
 /*
  * What redoubt's own connection shows of a server. Analysis, views and output ask here instead of
  * reading the link's state. analysis/health/liveness.h adds the reports of the other servers.
+ *
+ * Four predicates say that a server is up. Each one implies those below it:
+ *
+ *   node_answers       its INFO is current    to read its role, offsets or figures
+ *   node_is_connected  it accepts commands    to send it one
+ *   node_replies       or it rejects redoubt  to know at first hand that it runs
+ *   node_is_running    or its peers hear it   to give a verdict (liveness.h)
+ *
+ * The enums form one chain. link_state is the stored fact, and presence interprets it. With
+ * peer_report_state, that gives liveness_state. The states of servers (server_state.h), of their
+ * copies (copies.h) and of the plan (enum standing) build on these.
  */
 #ifndef MODEL_PRESENCE_H
 #define MODEL_PRESENCE_H
@@ -23,9 +34,11 @@ enum presence {
 	PRESENCE_UNREACHABLE, /* timeout, no route or unknown name: the process may still run */
 };
 
-/* All functions accept NULL, which is PRESENCE_UNASKED. */
+/* All but node_answers accept NULL, which is PRESENCE_UNASKED. */
 enum presence node_presence(const struct node *n);
-/* PRESENCE_ANSWERS. node_answers also requires a current INFO. */
+/* Its last INFO came over the present connection, and none was refused since. */
+bool node_answers(const struct node *n);
+/* PRESENCE_ANSWERS. */
 bool node_is_connected(const struct node *n);
 bool node_rejects_us(const struct node *n);
 /* The kind of rejection that other credentials would end. */
