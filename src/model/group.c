@@ -594,6 +594,13 @@ static void regroup_replication(struct model *m, struct deployment *d, const uin
 	}
 }
 
+#define CLUSTER_PREFIX "cluster "
+
+const char *deployment_name_without_kind(const char *name)
+{
+	return text_starts_with(name, CLUSTER_PREFIX) ? name + strlen(CLUSTER_PREFIX) : name;
+}
+
 static void name_deployment(struct model *m, struct deployment *d)
 {
 	const struct group *first = d->group_count > 0 ? d->groups[0] : NULL;
@@ -606,8 +613,8 @@ static void name_deployment(struct model *m, struct deployment *d)
 	else if (d->kind == KIND_SENTINEL && d->group_count > 1)
 		text_format(d->name, sizeof(d->name), "%s and %zu more", first->name,
 			 d->group_count - 1);
-	else if (d->kind == KIND_CLUSTER && first != NULL && strncmp(d->name, "cluster ", 8) != 0)
-		text_format(d->name, sizeof(d->name), "cluster %s", name);
+	else if (d->kind == KIND_CLUSTER && first != NULL)
+		text_format(d->name, sizeof(d->name), CLUSTER_PREFIX "%s", deployment_name_without_kind(name));
 	/* The master may change; what scripts and logs call the deployment does not, also not in the next
 	 * run: it is called by the target that was given. */
 	d->name_settled = d->complete_ms != 0 && first != NULL &&

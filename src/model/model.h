@@ -1025,6 +1025,8 @@ const struct member_view *group_replica_answering(const struct model *m, const s
 						  uint32_t node_id);
 
 const char *deployment_kind_name(enum deployment_kind k); /* sentinel cluster replication unknown */
+/* Returns the address in an unnamed cluster's name, and any other name whole. Key frames store only the name. */
+const char *deployment_name_without_kind(const char *name);
 
 /* True for a former master that never followed the one that took over (*master): it takes writes of its own, or will when
  * it is back. Only of plain sets: elsewhere somebody demotes it. In lineage.c. */

@@ -408,6 +408,7 @@ static bool run_note(struct ui *ui, const char *argument, struct buf *err)
 }
 
 /* The list shows an alias only to whoever begins to type it. */
+static const char *const aliases[] = { "report", "switchover", "add-replica", "add-node" };
 #define ALIAS_OF "the same as "
 
 static const struct line_command line_commands[] = {
@@ -716,9 +717,12 @@ static struct line_detail detail_of(const struct ui *ui, const char *name)
 	return d;
 }
 
-static bool is_alias(const struct line_detail *d)
+static bool is_alias(const char *name)
 {
-	return strncmp(d->help, ALIAS_OF, strlen(ALIAS_OF)) == 0;
+	for (size_t i = 0; i < sizeof(aliases) / sizeof(aliases[0]); i++)
+		if (strcmp(aliases[i], name) == 0)
+			return true;
+	return false;
 }
 
 static void list_commands(const struct ui *ui, const char *typed, struct line_candidates *out)
@@ -728,7 +732,7 @@ static void list_commands(const struct ui *ui, const char *typed, struct line_ca
 	size_t count = all_names(ui, names);
 	for (size_t i = 0; i < count; i++) {
 		details[i] = detail_of(ui, names[i]);
-		if (typed[0] != '\0' || !is_alias(&details[i]))
+		if (typed[0] != '\0' || !is_alias(names[i]))
 			line_candidates_add_command(out, names[i], &details[i], typed);
 	}
 	for (size_t i = 0; strlen(typed) >= SYNONYM_LEAST && i < SYNONYMS; i++) {
@@ -737,7 +741,7 @@ static void list_commands(const struct ui *ui, const char *typed, struct line_ca
 			line_candidates_search(out, synonyms[i].name, &detail, "");
 	}
 	for (size_t i = 0; i < count; i++)
-		if (!is_alias(&details[i]))
+		if (!is_alias(names[i]))
 			line_candidates_search(out, names[i], &details[i], typed);
 	ui_set_search(typed, out);
 	ui_words_search(typed, out);

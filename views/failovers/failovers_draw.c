@@ -128,8 +128,8 @@ static void paint_change(void *owner, size_t number, const struct pane *cell)
 static int draw_name(const struct pane *p, int y, int x, int width, enum style_role style,
 		     const char *text)
 {
-	if (text_width(text) > width && strncmp(text, "cluster ", 8) == 0)
-		text += 8;
+	if (text_width(text) > width)
+		text = deployment_name_without_kind(text);
 	return addr_draw(p, y, x, width, style, text);
 }
 

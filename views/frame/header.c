@@ -408,16 +408,19 @@ enum tab_form { TAB_NAMES, TAB_SHORT, TAB_DENSE, TAB_KEYS };
 
 #define COUNT_ROOM "    " /* "(!2)": kept free, so that a problem moves no tab */
 
+static const char *tab_name(const struct tab *tab, enum tab_form form)
+{
+	return form == TAB_NAMES ? tab->name : tab->short_name;
+}
+
 static int tab_text(const struct tab *tab, enum tab_form form, char *out, size_t size)
 {
 	const char *count = tab->has_count ? COUNT_ROOM : "";
 
 	if (form == TAB_KEYS) /* which alone still say what the keys are */
 		snprintf(out, size, " %c ", tab->key);
-	else if (form == TAB_DENSE)
-		text_format(out, size, " %c %s%s", tab->key, tab->short_name, count);
 	else
-		text_format(out, size, " %c %s%s ", tab->key, form == TAB_NAMES ? tab->name : tab->short_name, count);
+		text_format(out, size, " %c %s%s%s", tab->key, tab_name(tab, form), count, form == TAB_DENSE ? "" : " ");
 	return text_width(out);
 }
 
@@ -480,6 +483,7 @@ static void line_tabs(const struct pane *p, const struct view_context *c, const 
 		enum tab_form form = fitting == TAB_KEYS && i == active ? TAB_SHORT : fitting;
 		char text[48];
 		int width = tab_text(&tabs[i], form, text, sizeof(text));
+		int count_at = 3 + text_width(tab_name(&tabs[i], form)); /* after the key and its blanks */
 
 		if (x + width > p->width && text[width - 1] == ' ')
 			text[--width] = '\0';
@@ -489,8 +493,8 @@ static void line_tabs(const struct pane *p, const struct view_context *c, const 
 		if (role == STYLE_TAB)
 			pane_restyle(&line, 0, x + 1, 1, STYLE_KEY);
 		tab = pane_sub(&line, 0, x, 1, width);
-		if (tabs[i].has_count && strstr(text, COUNT_ROOM))
-			draw_count(&tab, (int)(strstr(text, COUNT_ROOM) - text), c, role);
+		if (tabs[i].has_count && count_at + text_width(COUNT_ROOM) <= width)
+			draw_count(&tab, count_at, c, role);
 		pane_hot(&tab, HOT_TAB, (uintptr_t)tabs[i].key);
 		x += width;
 	}

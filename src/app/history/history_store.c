@@ -406,13 +406,11 @@ static void begin_next(struct history_store *h, int64_t now_ms)
 /* Returns true if the recorder has stopped. */
 static bool check_recorder_error(struct history_store *h, int64_t now_ms)
 {
-	static const char prefix[] = "recording stopped: ";
 	char why[sizeof(h->error)];
 
-	if (!h->recorder || !recorder_trouble(h->recorder, why, sizeof(why)))
+	if (!h->recorder || !recorder_stop_reason(h->recorder, why, sizeof(why)))
 		return false;
-	set_error(h, why + (strncmp(why, prefix, strlen(prefix)) == 0 ? strlen(prefix) : 0),
-		  now_ms);
+	set_error(h, why, now_ms);
 	return true;
 }
 

@@ -433,9 +433,19 @@ void recorder_interval(struct recorder *r, int64_t interval_ms, int64_t now_ms)
 
 /* --- the end --------------------------------------------------------------------------------- */
 
-bool recorder_trouble(struct recorder *r, char *out, size_t size)
+bool recorder_stop_reason(struct recorder *r, char *out, size_t size)
 {
 	return recording_writer_trouble(r->writer, out, size);
+}
+
+bool recorder_trouble(struct recorder *r, char *out, size_t size)
+{
+	char why[160];
+
+	if (!recorder_stop_reason(r, why, sizeof(why)))
+		return false;
+	text_format(out, size, "recording stopped: %s", why);
+	return true;
 }
 
 bool recorder_can_be_played(const struct recorder *r)

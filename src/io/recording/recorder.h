@@ -44,6 +44,8 @@ void recorder_tick(struct recorder *r, const struct model *m, int64_t now_ms, in
 void recorder_interval(struct recorder *r, int64_t interval_ms, int64_t now_ms);
 /* True with words in out when the recording has stopped: full disk, file gone, too slow. */
 bool recorder_trouble(struct recorder *r, char *out, size_t size);
+/* The same, but writes only the reason. */
+bool recorder_stop_reason(struct recorder *r, char *out, size_t size);
 bool recorder_can_be_played(const struct recorder *r); /* something of it is in the file */
 uint64_t recorder_bytes(struct recorder *r);           /* of the file, as it is now */
 bool recorder_is_behind(struct recorder *r);           /* something is not written yet */

@@ -222,7 +222,7 @@ static bool fail(struct recording_writer *w, const char *why)
 {
 	pthread_mutex_lock(&w->lock);
 	if (!w->ended)
-		snprintf(w->trouble, sizeof(w->trouble), "recording stopped: %s", why);
+		snprintf(w->trouble, sizeof(w->trouble), "%s", why);
 	w->ended = true;
 	pthread_mutex_unlock(&w->lock);
 	return false;

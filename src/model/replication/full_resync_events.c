@@ -34,7 +34,8 @@ static int64_t count_new_resyncs(const struct node *n, const struct info_facts *
 	return f->sync_full >= before->sync_full ? f->sync_full - before->sync_full : f->sync_full;
 }
 
-static void log_stuck(struct model *m, struct node *n, const char *reason)
+/* is_diagnosis: the reason starts with the text of replication_fault_of. */
+static void log_stuck(struct model *m, struct node *n, const char *reason, bool is_diagnosis)
 {
 	enum event_what what = full_resync_failures(n) > 0 ? WHAT_FAILED_SYNCS : WHAT_ELSE;
 	struct event_args args = {.kind = EVENT_REPLICA_STUCK,
@@ -42,8 +43,7 @@ static void log_stuck(struct model *m, struct node *n, const char *reason)
 				  .detail = reason};
 	struct replication_fault fault;
 
-	if (replication_fault_of(m, n, m->now_ms, &fault) && fault.advice[0] &&
-	    text_starts_with(reason, fault.text))
+	if (is_diagnosis && replication_fault_of(m, n, m->now_ms, &fault) && fault.advice[0])
 		args.n[STUCK_DIAGNOSIS_BYTES] = (int64_t)strlen(fault.text);
 	n->sync.stuck_ms = m->now_ms;
 	model_event_of(m, n, args);
@@ -160,12 +160,12 @@ static void record_resync(struct model *m, const struct node *master, struct nod
 		return;
 	if (master != NULL && node_answers(n) && !rdb_can_load(n, master)) {
 		full_resync_format_incompatible(n, master, text);
-		log_stuck(m, n, text);
+		log_stuck(m, n, text, full_resync_incompatible_master(m, n) == master);
 		return;
 	}
 	if (full_resync_failures(n) > 0 &&
 	    replication_fault_text(m, n, m->now_ms, text, &since_ms)) {
-		log_stuck(m, n, text);
+		log_stuck(m, n, text, true);
 		return;
 	}
 	text_format(text, sizeof(text), "full resync from %s%s",
@@ -429,7 +429,7 @@ static void track_link(struct model *m, struct node *n, const struct info_facts 
 	/* The text is based on the previous poll, because f has not replaced n->info yet. */
 	if (s->stuck_ms == 0 && down_ms >= LINK_DOWN_GRACE_MS && upstream != NULL &&
 	    node_answers(upstream) && replication_fault_text(m, n, m->now_ms, text, &since_ms))
-		log_stuck(m, n, text);
+		log_stuck(m, n, text, true);
 }
 
 /*
