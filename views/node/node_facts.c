@@ -26,6 +26,7 @@ static struct node_fact *item_add(struct node_facts *f)
 
 	item = MEM_APPEND(f->items, f->count, f->cap);
 	memset(item, 0, offsetof(struct node_fact, text) + 1);
+	item->rank = RANK_OTHER;
 	return item;
 }
 
@@ -90,6 +91,20 @@ void facts_add(struct node_facts *f, const char *label, enum style_role role, co
 	struct node_fact *item = item_add(f);
 	va_list ap;
 
+	item->label = label;
+	item->role = role;
+	va_start(ap, fmt);
+	text_vformat(item->text, sizeof(item->text), fmt, ap);
+	va_end(ap);
+}
+
+void facts_add_ranked(struct node_facts *f, enum fact_rank rank, const char *label, enum style_role role,
+		      const char *fmt, ...)
+{
+	struct node_fact *item = item_add(f);
+	va_list ap;
+
+	item->rank = rank;
 	item->label = label;
 	item->role = role;
 	va_start(ap, fmt);

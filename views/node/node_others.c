@@ -80,7 +80,7 @@ static void add_said_down(struct node_facts *f, const struct view_context *c, co
 	if (!n->said_down)
 		return;
 	/* No age: since when it is down stands in its state, and others notice later. */
-	facts_add(f, "down", STYLE_CRITICAL, "since %s, first reported by %s",
+	facts_add_ranked(f, RANK_HIDDEN, "down", STYLE_CRITICAL, "since %s, first reported by %s",
 		  clock_format_dated(c->shown_wall_ms - (c->now_ms - n->said_down_ms), c->wall_ms, since),
 		  n->said_down_by ? address_of(c->model, n->said_down_by, by) : "its deployment");
 }
@@ -109,10 +109,10 @@ static void add_master_views(struct node_facts *f, const struct view_context *c,
 		flags_text(sentinel_flags, said, flags);
 		facts_ago(c, oldest_ms, old);
 		if (same == 1 && g->view_count > 1)
-			facts_add(f, "Sentinel", facts_sentinel_flags_style(said), "%s: %s%s",
+			facts_add_ranked(f, RANK_HIDDEN, "Sentinel", facts_sentinel_flags_style(said), "%s: %s%s",
 				  address_of(c->model, g->views[i].sentinel_id, by), flags, old);
 		else
-			facts_add(f, "Sentinels", facts_sentinel_flags_style(said),
+			facts_add_ranked(f, RANK_HIDDEN, "Sentinels", facts_sentinel_flags_style(said),
 				  "%zu of %zu: %s%s", same, g->view_count, flags, old);
 	}
 }
@@ -124,7 +124,7 @@ static void add_replica_view(struct node_facts *f, const struct view_context *c,
 	    prio[UNITS_BYTES];
 	const struct listed_facts *s = &v->facts;
 
-	facts_add(f, "Sentinel", facts_sentinel_flags_style(s->flags), "%s: %s",
+	facts_add_ranked(f, RANK_HIDDEN, "Sentinel", facts_sentinel_flags_style(s->flags), "%s: %s",
 		  address_of(c->model, v->sentinel_id, by),
 		  flags_text(sentinel_flags, s->flags, flags));
 	facts_add(f, "", s->master_link_ok == 0 ? STYLE_WARNING : STYLE_TEXT,
@@ -167,12 +167,12 @@ static void add_promotion(struct node_facts *f, const struct view_context *c, co
 		other += r->passed_over != first.passed_over;
 	}
 	if (take > 0)
-		facts_add(f, "promotion", take < asked ? STYLE_WARNING : STYLE_TEXT,
+		facts_add_ranked(f, RANK_PROMOTION, "promotion", take < asked ? STYLE_WARNING : STYLE_TEXT,
 			  "%zu of %zu Sentinels would promote it", take, asked);
 	if (take > 0 && diverged)
 		facts_add(f, "", STYLE_CRITICAL, FORECAST_SECOND_MASTER);
 	if (same > 0)
-		facts_add(f, take > 0 ? "" : "promotion", STYLE_WARNING,
+		facts_add_ranked(f, RANK_PROMOTION, take > 0 ? "" : "promotion", STYLE_WARNING,
 			  "excluded by %zu of %zu Sentinels: %s%s", same, asked,
 			  forecast_reasons(&first, why),
 			  other > 0 ? "; other Sentinels give other reasons" : "");
@@ -192,9 +192,9 @@ static void add_ready(struct node_facts *f, const struct view_context *c, const 
 	bool is_plain = c->dashboard && !c->zoomed && failover.outlook == FAILOVER_READY && r->verdict == READY_YES;
 
 	if (is_plain && r->uncompared != 0)
-		facts_add(f, "ready", STYLE_TEXT, "%s; %s not checked", ready_words(r), readiness_uncompared(r));
+		facts_add_ranked(f, RANK_READY, "ready", STYLE_TEXT, "%s; %s not checked", ready_words(r), readiness_uncompared(r));
 	else
-		facts_add(f, "ready", failover.outlook == FAILOVER_READY ? STYLE_TEXT : STYLE_WARNING, "%s",
+		facts_add_ranked(f, RANK_READY, "ready", failover.outlook == FAILOVER_READY ? STYLE_TEXT : STYLE_WARNING, "%s",
 			  is_plain ? ready_words(r) : r->text);
 }
 
@@ -217,7 +217,7 @@ static void add_peer_views(struct node_facts *f, const struct deployment *d, con
 		if (shown >= FACTS_LISTED_MAX)
 			continue;
 		shown++;
-		facts_add(f, "peers", facts_sentinel_flags_style(v->facts.flags),
+		facts_add_ranked(f, RANK_HIDDEN, "peers", facts_sentinel_flags_style(v->facts.flags),
 			  "%s: listed as %s, last hello %s ago", g->name,
 			  flags_text(sentinel_flags, v->facts.flags, flags),
 			  v->facts.last_hello_message_ms == FACT_UNKNOWN ? "?"
@@ -228,7 +228,7 @@ static void add_peer_views(struct node_facts *f, const struct deployment *d, con
 	if (listed > shown)
 		facts_add(f, "", STYLE_TEXT, "+%zu masters", listed - shown);
 	if (listed == 0)
-		facts_add(f, "peers", STYLE_TEXT, "?");
+		facts_add_ranked(f, RANK_HIDDEN, "peers", STYLE_TEXT, "?");
 }
 
 static void add_cluster_word(struct node_facts *f, const struct view_context *c,
@@ -242,7 +242,7 @@ static void add_cluster_word(struct node_facts *f, const struct view_context *c,
 		facts_add(f, "cluster", STYLE_TEXT, "?");
 		return;
 	}
-	facts_add(f, "flags",
+	facts_add_ranked(f, RANK_HIDDEN, "flags",
 		  m->flags & CFLAG_FAIL    ? STYLE_CRITICAL
 		  : m->flags & CFLAG_PFAIL ? STYLE_WARNING
 					   : STYLE_TEXT,
@@ -252,7 +252,7 @@ static void add_cluster_word(struct node_facts *f, const struct view_context *c,
 	facts_add(f, "by", STYLE_TEXT, "%s%s", address_of(c->model, m->claimed_by, by),
 		  facts_ago(c, m->at_ms, old));
 	for (size_t i = 0; i < m->claim_count && i < FACTS_LISTED_MAX; i++)
-		facts_add(f, m->claims[i].fail ? "fail" : "fail?",
+		facts_add_ranked(f, RANK_HIDDEN, m->claims[i].fail ? "fail" : "fail?",
 			  m->claims[i].fail ? STYLE_CRITICAL : STYLE_WARNING, "by %s%s",
 			  address_of(c->model, m->claims[i].by, by),
 			  facts_ago(c, m->claims[i].at_ms, old));
@@ -280,7 +280,7 @@ static void add_slots(struct node_facts *f, const struct node *n)
 	if (n->member->slot_count > listed)
 		snprintf(text + len, sizeof(text) - len, " +%zu more",
 			 n->member->slot_count - listed);
-	facts_add(f, "slots", STYLE_TEXT, "%zu%s%s", sum, sum ? ":" : "", text);
+	facts_add_ranked(f, RANK_SLOTS, "slots", STYLE_TEXT, "%zu%s%s", sum, sum ? ":" : "", text);
 	for (size_t i = 0; i < n->member->open_count && i < FACTS_LISTED_MAX; i++)
 		facts_add(f, n->member->open[i].importing ? "importing" : "migrating",
 			  STYLE_WARNING, "slot %u %s %.8s", n->member->open[i].slot,

@@ -36,10 +36,10 @@ static void add_master_facts(struct node_facts *f, const struct node *n)
 
 	for (size_t k = 0; k < i->replica_count; k++)
 		online += strcmp(i->replicas[k].state, "online") == 0;
-	facts_add(f, "replicas", online < i->replica_count ? STYLE_WARNING : facts_own_role(f),
+	facts_add_ranked(f, RANK_REPLICAS, "replicas", online < i->replica_count ? STYLE_WARNING : facts_own_role(f),
 		  "%s, %zu online", units_exact(i->connected_slaves, a), online);
 	if (n->repl_rate_bytes_s >= 0)
-		facts_add(f, "writes", facts_own_role(f), "%s", units_speed(n->repl_rate_bytes_s, a));
+		facts_add_ranked(f, RANK_WRITES, "writes", facts_own_role(f), "%s", units_speed(n->repl_rate_bytes_s, a));
 	if (i->backlog_active == 0)
 		facts_add(f, "backlog", STYLE_WARNING, "off");
 	else
@@ -82,7 +82,7 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 	lag_forecast_of(c->model, n, &lag, &outlook);
 	/* The lag is its master's word as much as its own. */
 	lag_role = lag.current ? facts_own_role(f) : STYLE_STALE;
-	facts_add(f, "replica of", facts_own_role(f), "%s",
+	facts_add_ranked(f, RANK_REPLICA_OF, "replica of", facts_own_role(f), "%s",
 		  endpoint_is_set(&i->master) ? endpoint_format(&i->master, a) : "(unknown)");
 	if (lag.syncing)
 		facts_add(f, "link", STYLE_WARNING, "full resync, %s of %s",
@@ -96,17 +96,17 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 		facts_add(f, "link", facts_own_role(f), "%s", i->master_link_up == 1 ? "up" : "?");
 	add_link_counters(f, i);
 	if (cells.in_records)
-		facts_add(f, "lag", lag_role, "%s records", units_exact(cells.records, b));
+		facts_add_ranked(f, RANK_LAG, "lag", lag_role, "%s records", units_exact(cells.records, b));
 	else if (lag.bytes == FACT_UNKNOWN || lag.syncing)
-		facts_add(f, "lag", lag_role, "?");
+		facts_add_ranked(f, RANK_LAG, "lag", lag_role, "?");
 	else
-		facts_add(f, "lag", cells.stale ? STYLE_STALE : facts_own_role(f), "%s, %s",
+		facts_add_ranked(f, RANK_LAG, "lag", cells.stale ? STYLE_STALE : facts_own_role(f), "%s, %s",
 			  units_bytes(lag.bytes, b), cells.basis == LAG_BEST ? "most data" : lag_delay_text(&cells, d));
 	if (lag.off_backlog)
-		facts_add(f, "headroom", STYLE_WARNING, "none: %s",
+		facts_add_ranked(f, RANK_HEADROOM, "headroom", STYLE_WARNING, "none: %s",
 			  outlook_format(&outlook, a));
 	else
-		facts_add(f, "headroom", lag_role, "%s%s",
+		facts_add_ranked(f, RANK_HEADROOM, "headroom", lag_role, "%s%s",
 			  facts_bytes(lag.backlog_headroom_bytes, b),
 			  lag.backlog_headroom_bytes >= 0 ? " of backlog left" : "");
 	facts_add(f, "priority", i->priority == 0 ? STYLE_WARNING : facts_own_role(f), "%s",
@@ -153,16 +153,16 @@ static void add_memory(struct node_facts *f, const struct view_context *c, const
 	char a[UNITS_BYTES], b[UNITS_BYTES];
 
 	own_section(f, c, n, "Memory");
-	facts_add(f, "used", facts_own_role(f), "%s", facts_bytes(facts_rounded(f, i->used_memory_bytes), a));
+	facts_add_ranked(f, RANK_USED, "used", facts_own_role(f), "%s", facts_bytes(facts_rounded(f, i->used_memory_bytes), a));
 	if (i->maxmemory_bytes > 0 && i->used_memory_bytes >= 0)
-		facts_add(f, "maxmemory", facts_own_role(f), "%s, %.0f %% used",
+		facts_add_ranked(f, RANK_MAXMEMORY, "maxmemory", facts_own_role(f), "%s, %.0f %% used",
 			  facts_bytes(i->maxmemory_bytes, b), totals_memory_percent(n));
 	else
-		facts_add(f, "maxmemory", facts_own_role(f), "%s",
+		facts_add_ranked(f, RANK_MAXMEMORY, "maxmemory", facts_own_role(f), "%s",
 			  i->maxmemory_bytes == 0 ? "none" : "?");
 	/* The server reports the difference between its resident and its used memory. */
 	if (i->used_memory_bytes >= 0 && i->fragmentation_bytes != FACT_UNKNOWN && i->fragmentation >= 0)
-		facts_add(f, "RSS", facts_own_role(f), "%s, fragmentation %.1f",
+		facts_add_ranked(f, RANK_RSS, "RSS", facts_own_role(f), "%s, fragmentation %.1f",
 			  facts_bytes(facts_rounded(f, fact_add(i->used_memory_bytes, i->fragmentation_bytes)), a),
 			  i->fragmentation);
 	facts_add(f, "evicted", facts_own_role(f), "%s key%s", units_exact(i->evicted_keys, a), i->evicted_keys == 1 ? "" : "s");
@@ -200,14 +200,14 @@ static void add_load(struct node_facts *f, const struct view_context *c, const s
 	char a[UNITS_BYTES], b[UNITS_BYTES];
 
 	own_section(f, c, n, "Clients");
-	facts_add(f, "connected", facts_own_role(f), "%s of %s",
+	facts_add_ranked(f, RANK_CONNECTED, "connected", facts_own_role(f), "%s of %s",
 		  count_text(f, i->connected_clients, a), units_exact(i->maxclients, b));
 	if (!n->is_sentinel)
 		facts_add(f, "blocked", facts_own_role(f), "%s",
 			  units_exact(i->blocked_clients, a));
 	facts_add(f, "rejected", i->rejected_connections > 0 ? STYLE_WARNING : facts_own_role(f),
 		  "%s", units_exact(i->rejected_connections, a));
-	facts_add(f, "commands", facts_own_role(f), "%s/s", count_text(f, i->ops_per_sec, a));
+	facts_add_ranked(f, RANK_COMMANDS, "commands", facts_own_role(f), "%s/s", count_text(f, i->ops_per_sec, a));
 	add_stall_counters(f, i);
 }
 
@@ -245,7 +245,7 @@ static void add_persistence(struct node_facts *f, const struct view_context *c,
 		facts_add(f, "loading", STYLE_WARNING, "%d %%", percent);
 	else if (i->loading == 1)
 		facts_add(f, "loading", STYLE_WARNING, "progress not known");
-	facts_add(f, "last RDB", status_style(f, i->rdb_last_bgsave_status), "%s",
+	facts_add_ranked(f, RANK_LAST_RDB, "last RDB", status_style(f, i->rdb_last_bgsave_status), "%s",
 		  i->rdb_last_bgsave_status[0] ? i->rdb_last_bgsave_status : "?");
 	facts_add(f, "last AOF", status_style(f, i->aof_last_write_status), "write %s",
 		  i->aof_last_write_status[0] ? i->aof_last_write_status : "?");
@@ -270,7 +270,7 @@ static void add_watched(struct node_facts *f, const struct view_context *c, cons
 			v++;
 		if (g->view_count == 0 || v == end || watched++ >= FACTS_LISTED_MAX)
 			continue;
-		facts_add(f, "master", facts_sentinel_flags_style(v->facts.flags),
+		facts_add_ranked(f, RANK_MASTER, "master", facts_sentinel_flags_style(v->facts.flags),
 			  "%s at %s: %s", g->name, endpoint_format(&v->facts.addr, at),
 			  facts_sentinel_flags(v->facts.flags, flags));
 		facts_add(f, "", STYLE_TEXT, "epoch %s, quorum %s%s",

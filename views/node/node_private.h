@@ -10,7 +10,29 @@
 #define FACTS_AGO_BYTES   (UNITS_BYTES + 8)
 #define FACTS_FLAGS_BYTES 200
 
+/* The place of a fact in the summary (node_summary.c), the most important first. */
+enum fact_rank {
+	RANK_HEADROOM,
+	RANK_LAG,
+	RANK_READY,
+	RANK_PROMOTION,
+	RANK_REPLICA_OF,
+	RANK_REPLICAS,
+	RANK_WRITES,
+	RANK_SLOTS,
+	RANK_CONNECTED,
+	RANK_COMMANDS,
+	RANK_USED,
+	RANK_MAXMEMORY,
+	RANK_RSS,
+	RANK_MASTER,
+	RANK_LAST_RDB,
+	RANK_OTHER,  /* only if it is a problem, or the pane is tall */
+	RANK_HIDDEN, /* a failure report, which the node's state above already includes */
+};
+
 struct node_fact {
+	enum fact_rank rank;
 	const char *label; /* NULL: the title of a section */
 	enum style_role role;
 	bool is_id; /* one word: cut rather than wrapped */
@@ -56,6 +78,9 @@ enum style_role facts_sentinel_flags_style(uint32_t flags);
 void facts_section(struct node_facts *f, const char *title);
 void facts_add(struct node_facts *f, const char *label, enum style_role role, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
+/* The same for a fact that has a rank other than RANK_OTHER. */
+void facts_add_ranked(struct node_facts *f, enum fact_rank rank, const char *label, enum style_role role,
+		      const char *fmt, ...) __attribute__((format(printf, 5, 6)));
 void facts_add_id(struct node_facts *f, const char *label, const char *id);
 enum style_role facts_own_role(const struct node_facts *f); /* of its own word, which may be old */
 /* Beside other panes a figure is rounded as it is there. */

@@ -6,26 +6,6 @@
 #include "base/mem.h"
 #include "views/node/node_private.h"
 
-static const char *const summary_labels[] = {
-    "headroom",  "lag",      "ready", "promotion", "replica of", "replicas", "writes",   "slots",
-    "connected", "commands", "used",  "maxmemory", "RSS",        "master",   "last RDB",
-};
-#define SUMMARY_LABELS (sizeof(summary_labels) / sizeof(summary_labels[0]))
-
-/* Failure reports are omitted, because the node's state above already includes them. */
-static const char *const hidden_labels[] = {"down",     "flags",     "fail", "fail?",
-					    "Sentinel", "Sentinels", "peers"};
-#define HIDDEN_LABELS (sizeof(hidden_labels) / sizeof(hidden_labels[0]))
-
-static size_t find_label(const char *const *labels, size_t count, const char *label)
-{
-	size_t i = 0;
-
-	while (i < count && strcmp(labels[i], label) != 0)
-		i++;
-	return i;
-}
-
 static bool is_problem(const struct node_fact *fact)
 {
 	return fact->role == STYLE_WARNING || fact->role == STYLE_CRITICAL;
@@ -49,9 +29,9 @@ static bool has_problem(const struct node_facts *f, size_t at, size_t lines)
 	return false;
 }
 
-/* Copies the facts with that label, either those with a problem or those without. The index
- * SUMMARY_LABELS stands for all other labels. Returns the number of lines. */
-static size_t copy_facts(const struct node_facts *f, size_t label_index, bool with_problem,
+/* Copies the facts of that rank, either those with a problem or those without. Returns the number
+ * of lines. */
+static size_t copy_facts(const struct node_facts *f, enum fact_rank rank, bool with_problem,
 			 struct node_fact *out)
 {
 	size_t count = 0, lines;
@@ -59,8 +39,7 @@ static size_t copy_facts(const struct node_facts *f, size_t label_index, bool wi
 	for (size_t i = 0; i < f->count; i += lines) {
 		lines = lines_of(f, i);
 		if (!f->items[i].label || has_problem(f, i, lines) != with_problem ||
-		    find_label(summary_labels, SUMMARY_LABELS, f->items[i].label) != label_index ||
-		    find_label(hidden_labels, HIDDEN_LABELS, f->items[i].label) < HIDDEN_LABELS)
+		    f->items[i].rank != rank)
 			continue;
 		memcpy(&out[count], &f->items[i], lines * sizeof(*out));
 		count += lines;
@@ -80,9 +59,7 @@ static size_t copy_other_facts(const struct node_facts *f, struct node_fact *out
 		lines = lines_of(f, i);
 		if (!label)
 			title = &f->items[i];
-		if (!label || has_problem(f, i, lines) ||
-		    find_label(summary_labels, SUMMARY_LABELS, label) < SUMMARY_LABELS ||
-		    find_label(hidden_labels, HIDDEN_LABELS, label) < HIDDEN_LABELS)
+		if (!label || has_problem(f, i, lines) || f->items[i].rank != RANK_OTHER)
 			continue;
 		if (title)
 			out[count++] = *title;
@@ -98,9 +75,9 @@ void node_facts_shorten(struct node_facts *f)
 	struct node_fact *items = mem_alloc((f->count + 1) * sizeof(*items));
 	size_t count = 0;
 
-	for (size_t i = 0; i <= SUMMARY_LABELS; i++)
+	for (enum fact_rank i = 0; i <= RANK_OTHER; i++)
 		count += copy_facts(f, i, true, items + count);
-	for (size_t i = 0; i < SUMMARY_LABELS; i++)
+	for (enum fact_rank i = 0; i < RANK_OTHER; i++)
 		count += copy_facts(f, i, false, items + count);
 	if (f->tall)
 		count += copy_other_facts(f, items + count);
