@@ -280,7 +280,7 @@ void ui_aim_tell(const struct ui *ui, struct sheet *sheet)
 	const struct group *g = model_group(ui->app->model, ui->dialog.action->on.group_id);
 	struct sheet_line *first = &sheet->lines[0];
 
-	if (!selected || !g || ui->dialog.action->kind != &action_failover ||
+	if (!selected || !g || !ui->dialog.action->kind->replaces_master ||
 	    ui->dialog.action->stage != ACTION_NONE || sheet->line_count == SHEET_LINES_MAX)
 		return;
 	if (selected == g) {

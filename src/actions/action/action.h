@@ -128,6 +128,13 @@ struct action_kind {
 	bool needs_confirm;   /* changes something: the name must be typed */
 	bool changes;         /* refused in read-only */
 	bool changes_roles;   /* without this, consent/action_consent.h lets it change none */
+	bool promotes;        /* it can make its candidate the group's master */
+	bool replaces_master; /* by a failover: it has modes, a choice of candidates, and checks of its own (`failover`) */
+	bool overwrites_target; /* its first target becomes a replica, and loses its data */
+	bool picks_server;    /* advised for a problem, it finds the server by itself */
+	bool fixes_problem;   /* it takes its servers and its value from a problem */
+	bool needs_roles;     /* it sends role changes in several steps, and must notice a promotion in between */
+	bool needs_full_view; /* its summary warns if silent servers may still accept writes */
 	enum role_files role_files; /* whose roles it may have to save */
 	bool adds_member;     /* its commands go to on.newcomer, which is no node of the model */
 	enum undoable undoable; /* what a Kubernetes operator could revert */

@@ -45,7 +45,7 @@ static enum may permission_of(const struct action_reply *reply)
 static bool is_deferred(const struct action *a, const struct action_reply *reply)
 {
 	return reply->answer != ANSWER_OK && reply->answer != ANSWER_REFUSED &&
-	       a->kind == &action_failover && a->on.is_attended && a->may.node_id == a->master_id;
+	       a->kind->replaces_master && a->on.is_attended && a->may.node_id == a->master_id;
 }
 
 static void block_dialog(struct action *a)

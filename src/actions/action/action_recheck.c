@@ -180,7 +180,7 @@ bool action_recheck(struct action *a, const struct model *m, int64_t now_ms)
 	if (!action_still_holds(a, m, "not sent: ", now_ms))
 		return false;
 	/* A failover has its own checks, and lets the operator choose another server. */
-	if (a->on.step.intent != INTENT_NONE && a->kind != &action_failover &&
+	if (a->on.step.intent != INTENT_NONE && !a->kind->replaces_master &&
 	    !step_is_due(m, &a->on, now_ms)) {
 		action_refuse(a, m, "the recovery plan has changed", now_ms);
 		return false;

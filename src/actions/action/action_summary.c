@@ -96,9 +96,9 @@ void action_summarize(const struct action *a, const struct model *m, int64_t now
 		return;
 	set_effect(out, SUMMARY_LOSS, a->words.data_loss, "none");
 	set_effect(out, SUMMARY_CLIENTS, a->words.impact, "no interruption");
-	bool is_partial = (kind == &action_repoint || kind == &action_demote) &&
-			  view_is_partial(m, model_deployment(m, a->on.deployment_id),
-					  model_group(m, a->on.group_id));
+	bool is_partial =
+	    kind->needs_full_view && view_is_partial(m, model_deployment(m, a->on.deployment_id),
+						     model_group(m, a->on.group_id));
 
 	if (is_partial) {
 		summary_set(out, SUMMARY_ADVICE, HEALTH_WARNING, PARTIAL_VIEW_WARNING);
@@ -106,6 +106,6 @@ void action_summarize(const struct action *a, const struct model *m, int64_t now
 			    kind->data_loss);
 	}
 	action_loss_summarize(a, is_partial, out);
-	if (kind == &action_repoint)
+	if (kind->promotes)
 		action_warn_of_relative(a, m, out);
 }

@@ -11,9 +11,8 @@ static bool obstacle_may_end(const struct action *a, const struct model *m, int6
 	const struct group *g = model_group(m, a->on.group_id);
 	if (!shown_is_followed(a) || g == NULL || a->may.state == MAY_NO)
 		return false;
-	return a->kind != &action_failover ||
-	       (model_node_resolve(m, g->master_id) == a->master_id &&
-		!group_failover_running(m, g, now_ms));
+	return !a->kind->replaces_master || (model_node_resolve(m, g->master_id) == a->master_id &&
+					     !group_failover_running(m, g, now_ms));
 }
 
 static bool dialog_holds(struct action *a, const struct model *m, int64_t now_ms)
@@ -25,7 +24,7 @@ static bool dialog_holds(struct action *a, const struct model *m, int64_t now_ms
 static void reopen_with_candidate(struct action *a, const struct model *m, int64_t now_ms)
 {
 	uint32_t selected_id = a->on.node_id;
-	if (a->kind == &action_failover && a->candidate_id != 0) {
+	if (a->kind->replaces_master && a->candidate_id != 0) {
 		a->on.node_id = a->candidate_id;
 		action_reopen(a, m, now_ms);
 		a->on.node_id = selected_id;
@@ -71,9 +70,8 @@ static void try_to_resume(struct action *a, const struct model *m, int64_t now_m
 /* True if the dialog has been blocked since it opened during a stall, which is now over. */
 static bool has_outlasted_stall(const struct action *a, const struct model *m, int64_t now_ms)
 {
-	return a->kind == &action_failover && a->failover.opened_in_stall &&
-	       a->blocked[0] != '\0' && !failover_awaits_master(a, m) &&
-	       obstacle_may_end(a, m, now_ms);
+	return a->kind->replaces_master && a->failover.opened_in_stall && a->blocked[0] != '\0' &&
+	       !failover_awaits_master(a, m) && obstacle_may_end(a, m, now_ms);
 }
 
 void action_watch(struct action *a, const struct model *m, int64_t now_ms)

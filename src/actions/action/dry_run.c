@@ -154,8 +154,8 @@ const struct action_kind *dry_run_target(const struct advice_query *q, struct ac
 		*on = step_context(q->step);
 	else if (takes_fix_context(kind) && problem_row(p->kind)->action)
 		*on = fix_context(p);
-	else if ((kind == &action_failover || kind == &action_demote) && p->kind != PROBLEM_NONE)
-		on->node_id = 0; /* their dialogs choose the node */
+	else if (kind->picks_server && p->kind != PROBLEM_NONE)
+		on->node_id = 0;
 	else if (!g)
 		select_member(q, kind, on);
 	return kind;

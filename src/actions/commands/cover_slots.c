@@ -213,6 +213,7 @@ const struct action_kind action_cover_slots = {
     .impact = "clients are redirected to the new owner",
     .needs_confirm = true,
     .changes = true,
+    .fixes_problem = true,
     .urgency = URGENCY_EMERGENCY,
     .undoable = UNDOABLE_ROLES,
     .prepare = prepare,

@@ -184,6 +184,7 @@ const struct action_kind action_fix = {
     .help = "carry out this step of the plan",
     .needs_confirm = true,
     .changes = true,
+    .fixes_problem = true,
     .urgency = URGENCY_IMMEDIATE,
     .undoable = UNDOABLE_SETTINGS,
     .prepare = prepare,

@@ -147,6 +147,7 @@ const struct action_kind action_replicate = {
     .impact = "the master forks for a full resync",
     .needs_confirm = true,
     .changes = true,
+    .overwrites_target = true,
     .changes_roles = true,
     .urgency = URGENCY_PLANNED,
     .live = true,

@@ -13,11 +13,9 @@
 
 static uint32_t replaced_id(const struct action *a)
 {
-	bool attaches = a->kind == &action_demote || a->kind == &action_replicate;
-
 	if (a->kind->adds_member)
 		return 0;
-	return attaches ? a->target_ids[0] : a->master_id;
+	return a->kind->overwrites_target ? a->target_ids[0] : a->master_id;
 }
 
 /* A mode without loss gives up nothing until the candidate has all writes (steps_require_all_writes). */

@@ -70,7 +70,7 @@ static struct overwrite ask_promotion(const struct action *a, const struct model
 {
 	const struct node *master = model_node(m, a->master_id);
 	struct data_loss emptied;
-	bool is_failover = a->kind == &action_failover;
+	bool is_failover = a->kind->replaces_master;
 	bool is_rescue = is_failover && master && node_says_master(master) &&
 			 failover_is_rescue(m, g, &emptied) && !has_stream_of(m, candidate, master);
 	/* A mode without loss waits until the candidate has all writes of a stalled master. */
@@ -112,11 +112,11 @@ static struct overwrite ask(const struct action *a, const struct model *m)
 		return (struct overwrite){0};
 	if (a->kind == &action_repoint && a->on.step.intent == INTENT_ATTACH && target && candidate)
 		return overwrite_node(m, target, candidate);
-	if ((a->kind == &action_failover || a->kind == &action_repoint) && g && candidate)
+	if (a->kind->promotes && g && candidate)
 		return ask_promotion(a, m, g, candidate);
 	if (a->kind == &action_repair && g && group_master_to_restore(m, g))
 		return overwrite_group(m, g, group_master_to_restore(m, g));
-	if (!target || !master || (a->kind != &action_demote && a->kind != &action_replicate))
+	if (!target || !master || !a->kind->overwrites_target)
 		return (struct overwrite){0};
 	/* A replica that moves to another shard loses only what its present master lacks. */
 	if (a->kind == &action_replicate && model_node(m, target->upstream_id))
@@ -153,7 +153,7 @@ static const char *remedy_of(const struct action *a, const struct group *g,
 {
 	switch (o->lost.state) {
 	case COPY_RUNNING:
-		if (order == COPY_NEWER && a->kind == &action_failover &&
+		if (order == COPY_NEWER && a->kind->replaces_master &&
 		    node_says_replica(o->lost.node))
 			return g && g->view_count > 0
 				   ? "give it the lowest replica-priority above 0"

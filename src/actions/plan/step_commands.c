@@ -37,7 +37,7 @@ struct action_context fix_context(const struct problem *p)
 
 bool takes_fix_context(const struct action_kind *kind)
 {
-	return kind && (kind == &action_fix || kind == &action_cover_slots || kind->param);
+	return kind && (kind->fixes_problem || kind->param);
 }
 
 struct action_context step_context(const struct plan_step *step)

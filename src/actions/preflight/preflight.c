@@ -19,7 +19,7 @@ enum action_urgency preflight_urgency(const struct action *a, const struct model
 	const struct node *master = model_node(m, a->master_id);
 	struct data_loss loss;
 
-	if (a->kind != &action_failover)
+	if (!a->kind->replaces_master)
 		return a->kind->urgency;
 	if (!g || !master || (!node_answers(master) && !failover_awaits_master(a, m)) ||
 	    server_was_loading(master) || failover_is_rescue(m, g, &loss))
@@ -123,7 +123,7 @@ static bool is_node(const struct check *c, const struct node *n, uint32_t id)
 /* True if the action can change the server's role. Other members only get a new master. */
 static bool is_involved(const struct check *c, const struct node *n)
 {
-	return c->a->kind != &action_failover || is_node(c, n, c->a->master_id) ||
+	return !c->a->kind->replaces_master || is_node(c, n, c->a->master_id) ||
 	       failover_may_promote(c->a, c->m, n);
 }
 
@@ -281,7 +281,7 @@ void preflight_check(const struct action *a, const struct model *m,
 	const struct check c = {a, m, servers, count, out};
 
 	*out = (struct preflight_result){.verdict = PREFLIGHT_CLEAR};
-	if (a->kind == &action_failover && preflight_urgency(a, m) != URGENCY_EMERGENCY)
+	if (a->kind->replaces_master && preflight_urgency(a, m) != URGENCY_EMERGENCY)
 		check_addresses(&c, model_group(m, a->on.group_id));
 	if (preflight_urgency(a, m) != URGENCY_PLANNED)
 		return;
@@ -291,7 +291,7 @@ void preflight_check(const struct action *a, const struct model *m,
 		if (n && !n->is_sentinel && servers[i].info)
 			check_busy(&c, &servers[i], n);
 	}
-	if (a->kind == &action_failover)
+	if (a->kind->replaces_master)
 		check_switchover(&c);
 }
 

@@ -103,7 +103,7 @@ struct action *app_action_open(struct app *app, const struct action_kind *kind,
 		    kind, on, app->model, app_refusal(app, on->deployment_id), clock_mono_ms());
 		app->actions[i] = (struct app_action){.action = a, .open = true};
 		say_link(app, a);
-		if (kind == &action_failover && a->refusal == NULL && app->watch != NULL)
+		if (kind->replaces_master && a->refusal == NULL && app->watch != NULL)
 			watch_read_logins(app->watch, a->on.group_id);
 		if (kind == &action_repair)
 			journal_scan_describe(app->journals, a);
@@ -135,10 +135,10 @@ static void watch_dialog(struct app *app, struct action *a)
 {
 	uint32_t id = a->id;
 	int64_t changed_ms = a->shown.changed_ms;
-	if (a->kind == &action_failover && a->on.is_attended && a->stage == ACTION_NONE &&
+	if (a->kind->replaces_master && a->on.is_attended && a->stage == ACTION_NONE &&
 	    app->watch != NULL)
 		watch_want_logins(app->watch, a->on.group_id);
-	if (a->kind == &action_failover && !action_is_over(a) && app->watch != NULL)
+	if (a->kind->replaces_master && !action_is_over(a) && app->watch != NULL)
 		watch_keep_logins(app->watch, a->on.group_id);
 	action_watch(a, app->model, clock_mono_ms());
 	if ((a->id != id || a->shown.changed_ms != changed_ms) && app->ui != NULL)
@@ -185,7 +185,7 @@ bool app_action_update_dialog(struct app *app, struct app_action *slot)
 		app_action_report_change(app, slot, stage);
 	supervisor_describe(slot->supervisor);
 	show_copy_of_functions(app, a);
-	if (slot->supervisor != NULL || a->kind == &action_failover)
+	if (slot->supervisor != NULL || a->kind->replaces_master)
 		a->sheet.keys = keys_of(app, slot);
 	/* NOLINTNEXTLINE: a difference in the padding only costs a redraw */
 	return memcmp(&before, &a->sheet, sizeof(before)) != 0;

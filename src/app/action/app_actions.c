@@ -68,12 +68,6 @@ void app_action_free_slot(struct app_action *slot)
 	*slot = (struct app_action){ .action = NULL };
 }
 
-/* These send role changes in several steps, and must notice a promotion in between. */
-static bool needs_roles(const struct action_kind *kind)
-{
-	return kind == &action_failover || kind == &action_demote || kind == &action_repoint;
-}
-
 /* Of each at once: writes may be paused until these are known. */
 static void follow_roles(struct app *app)
 {
@@ -81,10 +75,10 @@ static void follow_roles(struct app *app)
 	size_t count = 0;
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *a = app->actions[i].action;
-		if (a == NULL || !needs_roles(a->kind) ||
+		if (a == NULL || !a->kind->needs_roles ||
 		    (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED) || (a->suspended && a->offered_cost))
 			continue;
-		bool leads = a->by_commands && a->kind == &action_failover;
+		bool leads = a->by_commands && a->kind->replaces_master;
 		of[count++] = (struct watch_roles){ a->on.group_id, leads ? a->target_ids[0] : 0 };
 	}
 	if (app->watch != NULL)

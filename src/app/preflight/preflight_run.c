@@ -277,7 +277,7 @@ static void start_round(struct preflight_run *run)
 		if (n->is_sentinel || run->urgency != URGENCY_PLANNED)
 			continue;
 		SEND(p, REQUEST_INFO, "INFO");
-		if (p == run->master && n->member && run->action->kind == &action_failover)
+		if (p == run->master && n->member && run->action->kind->replaces_master)
 			SEND(p, REQUEST_SLOTS, "CLUSTER", "NODES");
 	}
 	if (run->probe_state == PROBE_READY && link_ask_argv(run->probe, 3, publish, REQUEST_PROBE))
