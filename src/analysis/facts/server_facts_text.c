@@ -1,8 +1,6 @@
 /* Puts the facts of server_facts.h into words. */
 #include "analysis/facts/server_facts.h"
 
-#include <inttypes.h>
-
 #include "analysis/state/group_state.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -11,37 +9,43 @@
 
 #define WRITE(...) text_format(out, SENTENCE_BYTES, __VA_ARGS__)
 
-static const char *plural(int64_t count)
-{
-	return count == 1 ? "" : "s";
-}
-
-static void write_rate(const char *verb, const char *noun, int64_t per_minute, char *out)
-{
-	bool is_slow = per_minute < 60;
-	int64_t rate = is_slow ? per_minute : (per_minute + 30) / 60;
-	char count[UNITS_BYTES];
-
-	WRITE("%s %s %s%s/%s", verb, units_count(units_calm(rate), count), noun, plural(rate),
-	      is_slow ? "min" : "s");
-}
-
-static void write_undated(const struct server_fact *f, char *out)
-{
-	static const struct {
-		const char *verb, *noun;
-	} words[SERVER_FACT_KINDS] = {
-	    [SERVER_FACT_REFUSED] = {"refused", "connection"},
-	    [SERVER_FACT_FULL_RESYNCS] = {"served", "full resync"},
-	    [SERVER_FACT_RECONNECTS] = {"had", "replica reconnection"},
-	    [SERVER_FACT_ERRORS] = {"refused", "request"},
-	    [SERVER_FACT_EVICTIONS] = {"evicted", "key"},
-	};
-	char count[UNITS_BYTES];
-
-	WRITE("%s %s %s%s since its start", words[f->kind].verb, units_count(f->count, count),
-	      words[f->kind].noun, plural(f->count));
-}
+/* The first two are templates for problem_format.h; `undated` is for SERVER_FACT_UNDATED. */
+static const struct {
+	const char *text, *undated, *explanation;
+} wording[SERVER_FACT_KINDS] = {
+    [SERVER_FACT_CONNECTIONS] = {.text = "has {count} of {of} connections[ {said}]",
+				 .explanation = "at maxclients, it refuses new connections"},
+    [SERVER_FACT_REFUSED] = {.text =
+				 "refused {rounded} {connection|connections} [{said} ]{period} ago",
+			     .undated =
+				 "refused {rounded} {connection|connections} since its start"},
+    [SERVER_FACT_FULL_RESYNCS] =
+	{.undated = "served {rounded} full {resync|resyncs} since its start",
+	 .explanation =
+	     "its log has the causes; check client-output-buffer-limit and repl-backlog-size"},
+    [SERVER_FACT_RECONNECTS] =
+	{.text = "lost its replicas {count} times in {period}",
+	 .undated = "had {rounded} replica {reconnection|reconnections} since its start",
+	 .explanation = "its log has the causes; check the network and repl-timeout"},
+    [SERVER_FACT_SLOW_CALLS] = {.text = "runs slow {said} calls of up to {needed} ms",
+				.explanation =
+				    "all clients wait during each call; see the slow log"},
+    [SERVER_FACT_SHARED_HISTORY] = {.text = "shares its replication history with master {said}",
+				    .explanation =
+					"one is a restored copy or a former replica of the other; "
+					"they do not replicate to each other"},
+    [SERVER_FACT_ERRORS] =
+	{.text = "refuses {rounded} {request|requests}/{said}",
+	 .undated = "refused {rounded} {request|requests} since its start",
+	 .explanation =
+	     "health checks, or clients with a wrong password or master name, get errors"},
+    [SERVER_FACT_EVICTIONS] = {.text = "evicts {rounded} {key|keys}/{said}",
+			       .undated = "evicted {rounded} {key|keys} since its start"},
+    [SERVER_FACT_NEVER_PROMOTED] = {.text = "never promoted"},
+    [SERVER_FACT_NO_DATA_NODE] = {.text = "no known data node runs on its host",
+				  .explanation =
+				      "if one runs there, redoubt needs its address as a target"},
+};
 
 /* The caller names only the servers of the fact's own deployment. */
 static const char *history_peer_name(const struct format_ctx *s, const struct node *n,
@@ -59,39 +63,46 @@ static const char *history_peer_name(const struct format_ctx *s, const struct no
 	return problem_node_name(s, peer, out);
 }
 
+/* Returns the value of {said}, or NULL. */
+static const char *detail_of(const struct format_ctx *s, const struct server_fact *f,
+			     char name[static PROBLEM_NAME_BYTES])
+{
+	switch (f->kind) {
+	case SERVER_FACT_CONNECTIONS:
+		return clients_unused_reserve(f->node, &f->node->info) > 0 ? "taken or reserved"
+									   : NULL;
+	case SERVER_FACT_REFUSED:
+		return f->node->pressure.refused.polls.count > 1 ? "until" : NULL;
+	case SERVER_FACT_SLOW_CALLS:
+		return f->command;
+	case SERVER_FACT_SHARED_HISTORY:
+		return history_peer_name(s, f->node, name);
+	case SERVER_FACT_ERRORS:
+	case SERVER_FACT_EVICTIONS:
+		return f->count < 60 ? "min" : "s";
+	default:
+		return NULL;
+	}
+}
+
 char *server_fact_text(const struct format_ctx *s, const struct server_fact *f,
 		       char out[static SENTENCE_BYTES])
 {
-	char count[UNITS_BYTES], time[UNITS_BYTES], name[PROBLEM_NAME_BYTES];
+	struct problem values = {
+	    .count = f->count, .of = f->node->info.maxclients, .needed = f->ms};
+	struct format_ctx format = *s;
+	char name[PROBLEM_NAME_BYTES];
 
-	if (f->time == SERVER_FACT_UNDATED)
-		write_undated(f, out);
-	else if (f->kind == SERVER_FACT_CONNECTIONS)
-		WRITE("has %" PRId64 " of %" PRId64 " connections%s", f->count,
-		      f->node->info.maxclients,
-		      clients_unused_reserve(f->node, &f->node->info) > 0 ? " taken or reserved"
-									  : "");
-	else if (f->kind == SERVER_FACT_REFUSED)
-		WRITE("refused %s connection%s %s%s ago", units_count(f->count, count),
-		      plural(f->count), f->node->pressure.refused.polls.count > 1 ? "until " : "",
-		      units_age(f->ms, time));
-	else if (f->kind == SERVER_FACT_RECONNECTS)
-		WRITE("lost its replicas %" PRId64 " times in %s", f->count,
-		      units_age(f->ms, time));
+	if (f->time == SERVER_FACT_UNDATED) {
+		problem_expand_template(s, &values, wording[f->kind].undated, out, SENTENCE_BYTES);
+		return out;
+	}
+	format.said = detail_of(s, f, name);
+	if (f->kind == SERVER_FACT_ERRORS || f->kind == SERVER_FACT_EVICTIONS)
+		values.count = units_calm(f->count < 60 ? f->count : (f->count + 30) / 60);
 	else if (f->kind == SERVER_FACT_SLOW_CALLS)
-		WRITE("runs slow %s calls of up to %s ms", f->command,
-		      units_exact(units_calm(f->ms), time));
-	else if (f->kind == SERVER_FACT_SHARED_HISTORY)
-		WRITE("shares its replication history with master %s",
-		      history_peer_name(s, f->node, name));
-	else if (f->kind == SERVER_FACT_ERRORS)
-		write_rate("refuses", "request", f->count, out);
-	else if (f->kind == SERVER_FACT_EVICTIONS)
-		write_rate("evicts", "key", f->count, out);
-	else if (f->kind == SERVER_FACT_NO_DATA_NODE)
-		WRITE("no known data node runs on its host");
-	else
-		WRITE("never promoted");
+		values.needed = units_calm(f->ms);
+	problem_expand_template(&format, &values, wording[f->kind].text, out, SENTENCE_BYTES);
 	return out;
 }
 
@@ -108,18 +119,6 @@ char *server_fact_sentence(const struct format_ctx *s, const struct server_fact 
 
 char *server_fact_explanation(const struct server_fact *f, char out[static SENTENCE_BYTES])
 {
-	static const char *const fixed[SERVER_FACT_KINDS] = {
-	    [SERVER_FACT_CONNECTIONS] = "at maxclients, it refuses new connections",
-	    [SERVER_FACT_FULL_RESYNCS] =
-		"its log has the causes; check client-output-buffer-limit and repl-backlog-size",
-	    [SERVER_FACT_RECONNECTS] = "its log has the causes; check the network and repl-timeout",
-	    [SERVER_FACT_SLOW_CALLS] = "all clients wait during each call; see the slow log",
-	    [SERVER_FACT_NO_DATA_NODE] = "if one runs there, redoubt needs its address as a target",
-	    [SERVER_FACT_SHARED_HISTORY] = "one is a restored copy or a former replica of the "
-					   "other; they do not replicate to each other",
-	    [SERVER_FACT_ERRORS] =
-		"health checks, or clients with a wrong password or master name, get errors",
-	};
 	const struct info_facts *info = &f->node->info;
 	char limit[UNITS_BYTES], other[UNITS_BYTES], client[SLOW_ADDR_BYTES];
 
@@ -143,6 +142,6 @@ char *server_fact_explanation(const struct server_fact *f, char out[static SENTE
 		WRITE("%s", f->node->member ? "its cluster-replica-no-failover is yes"
 					    : "its replica-priority is 0");
 	else
-		WRITE("%s", fixed[f->kind]);
+		WRITE("%s", wording[f->kind].explanation);
 	return out;
 }

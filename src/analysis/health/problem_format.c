@@ -141,11 +141,12 @@ static enum placeholder_result number_placeholder(const struct format_ctx *s,
 		int64_t value, least; /* a value below `least` is omitted */
 		char *(*unit)(int64_t, char *);
 	} numbers[] = {
-	    {"count", p->count, 0, NULL},      {"several", known, 2, NULL},
-	    {"others", known - 1, 1, NULL},    {"of", p->of, 0, NULL},
-	    {"of keys", p->of, 0, keys_text},  {"down", fact_add(p->of, -known), 1, NULL},
-	    {"needed", p->needed, 0, NULL},    {"bytes", p->count, 1, units_bytes},
-	    {"left", p->needed, 1, units_age}, {"time", time_ms, 0, units_age}};
+	    {"count", p->count, 0, NULL},          {"several", known, 2, NULL},
+	    {"others", known - 1, 1, NULL},        {"of", p->of, 0, NULL},
+	    {"of keys", p->of, 0, keys_text},      {"down", fact_add(p->of, -known), 1, NULL},
+	    {"needed", p->needed, 0, NULL},        {"bytes", p->count, 1, units_bytes},
+	    {"left", p->needed, 1, units_age},     {"time", time_ms, 0, units_age},
+	    {"rounded", p->count, 0, units_count}, {"period", p->needed, INT64_MIN, units_age}};
 	char text[UNITS_BYTES];
 
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
