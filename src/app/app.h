@@ -35,7 +35,7 @@ struct history_store;
 struct prober;
 struct recorder;
 struct replay;
-struct report_save;
+struct file_save;
 struct roll_session;
 struct run;
 struct sampler;
@@ -121,7 +121,7 @@ struct app {
 	ev_timer tick;
 	ev_signal on_int, on_term, on_hup;
 	ev_prepare flush;
-	struct report_save *report_save; /* on its way to its file; NULL none */
+	struct file_save *file_save; /* on its way to its file; NULL none */
 	bool losses_said;              /* that the reader of --events is too slow */
 	struct service_errors errors;
 	struct wait_notices wait_notices;

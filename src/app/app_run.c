@@ -37,7 +37,7 @@
 #include "app/net/default_target.h"
 #include "app/net/name_lookups.h"
 #include "app/net/secret_reload.h"
-#include "output/report_save.h"
+#include "output/file_save.h"
 #include "io/probe/prober.h"
 #include "app/recording/replay.h"
 #include "app/switchover/journal_scan.h"
@@ -431,7 +431,7 @@ static void app_stop(struct app *app)
 	inventory_watch_stop(app);
 	app_pump_events(app, true);
 	app_recordings_close(app);
-	report_save_stop(app->report_save);
+	file_save_stop(app->file_save);
 	sampler_free(app->sampler);
 	watch_free(app->watch);
 	model_free(app->model);

@@ -117,3 +117,16 @@ bool wrap_shortens_legibly(const char *text, int columns)
 		return false;
 	return !isdigit((unsigned char)cut[-1]) && !strstr(shorter, " of~");
 }
+
+size_t wrap_add(struct buf *out, const char *label, int indent, const char *text, int columns)
+{
+	size_t lines = 0;
+
+	for (; *text; lines++) {
+		int margin = indent + (lines > 0 && indent > 0 ? 2 : 0);
+		struct span row = wrap_next(&text, columns - margin, WRAP_OVERFLOW);
+
+		buf_addf(out, "%-*s%.*s\n", margin, lines == 0 ? label : "", (int)row.len, row.at);
+	}
+	return lines;
+}

@@ -4,6 +4,7 @@
 #ifndef BASE_WRAP_H
 #define BASE_WRAP_H
 
+#include "base/buf.h"
 #include "base/span.h"
 
 /* The treatment of a word that is wider than a whole row. */
@@ -15,6 +16,9 @@ enum wrap_long_word {
 /* Returns the first row of *text, and advances *text to the next row. The row has at least one
  * character, unless the text has only blanks. */
 struct span wrap_next(const char **text, int columns, enum wrap_long_word long_word);
+/* Appends the label, and the text from column `indent` on. Splits no word. Returns the number of
+ * rows. */
+size_t wrap_add(struct buf *out, const char *label, int indent, const char *text, int columns);
 
 /* For layouts that try something else if nothing fits: these return the bytes of the whole words,
  * or the whole clauses with their punctuation, that fit into `columns`. 0: there are none. */

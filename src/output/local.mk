@@ -34,6 +34,8 @@ liboutput_a_SOURCES = \
 	src/output/report_failovers.c \
 	src/output/report_load.c \
 	src/output/report_private.h \
-	src/output/report_save.c src/output/report_save.h \
 	src/output/report_state.c \
 	src/output/report_summary.c
+
+liboutput_a_SOURCES += \
+	src/output/file_save.c src/output/file_save.h

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/units.h"
+#include "base/wrap.h"
 #include "output/output.h"
 #include "output/output_failovers.h"
 #include "output/output_values.h"
@@ -149,12 +150,12 @@ void output_logs_text(const struct model *m, const struct server_logs *logs, int
 		incidents_free(&all);
 	}
 	if (total == 0)
-		report_wrap(out, "", 0, REPORT_NOTHING_LOGGED, columns);
+		wrap_add(out, "", 0, REPORT_NOTHING_LOGGED, columns);
 	add_caveats(m, logs, TEXT_FILES, &notes);
 	buf_addstr(&notes,
 		   total > 1 ? " --since and --until (local time) select an incident." : "");
 	buf_addstr(&notes, " For the full report, redirect the output to a file or a pager.");
-	report_wrap(out, "", 0, notes.data, columns);
+	wrap_add(out, "", 0, notes.data, columns);
 	buf_free(&notes);
 }
 

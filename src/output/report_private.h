@@ -39,8 +39,6 @@ char *report_fact_text(const struct incident_fact *f, char out[static SENTENCE_B
 void report_incidents(const struct report *r, struct incidents *out);
 void report_incident_text(struct report *r, const struct incidents *all, const struct incident *in, int columns);
 json_t *report_incidents_json(const struct report *r);
-/* Writes the label, and the text from column `indent` on. Breaks no word. Returns the number of lines. */
-size_t report_wrap(struct buf *out, const char *label, int indent, const char *text, int columns);
 void report_log_caveats(struct report *r);     /* output_logs.c */
 void report_failovers(struct report *r);       /* report_failovers.c */
 void report_failover(struct report *r, const struct failover_record *f, size_t number);

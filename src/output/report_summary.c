@@ -50,19 +50,6 @@ char *report_fact_text(const struct incident_fact *f, char out[static SENTENCE_B
 	return out;
 }
 
-size_t report_wrap(struct buf *out, const char *label, int indent, const char *text, int columns)
-{
-	size_t lines = 0;
-
-	for (; *text; lines++) {
-		int margin = indent + (lines > 0 && indent > 0 ? 2 : 0);
-		struct span row = wrap_next(&text, columns - margin, WRAP_OVERFLOW);
-
-		buf_addf(out, "%-*s%.*s\n", margin, lines == 0 ? label : "", (int)row.len, row.at);
-	}
-	return lines;
-}
-
 /* --- Markdown --------------------------------------------------------------------------------- */
 
 static void add_markdown(struct report *r, const struct incidents *all, const struct incident *in)
@@ -176,8 +163,7 @@ void report_incident_text(struct report *r, const struct incidents *all, const s
 	buf_addstr(r->out, "\n\n");
 	report_page_fill(r, all, in, &page);
 	for (enum page_row row = 0; row < ROW_COUNT; row++)
-		report_wrap(r->out, row_labels[row], LABEL_COLUMNS, buf_str(&page.rows[row]),
-			    columns);
+		wrap_add(r->out, row_labels[row], LABEL_COLUMNS, buf_str(&page.rows[row]), columns);
 	buf_addch(r->out, '\n');
 	for (size_t i = 0; i < page.moment_count; i++) {
 		const struct page_moment *moment = &page.moments[i];
@@ -187,7 +173,7 @@ void report_incident_text(struct report *r, const struct incidents *all, const s
 
 		report_time(report_wall(r, moment->at_ms), time);
 		time[strcspn(time, ".")] = '\0';
-		report_wrap(r->out, time, LABEL_COLUMNS, text, columns);
+		wrap_add(r->out, time, LABEL_COLUMNS, text, columns);
 	}
 	buf_addch(r->out, '\n');
 	report_page_free(&page);

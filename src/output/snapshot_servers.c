@@ -12,11 +12,11 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "base/wrap.h"
 #include "model/cluster/slots.h"
 #include "model/host_names.h"
 #include "model/inventory/node_labels.h"
 #include "model/server_kind.h"
-#include "output/report_private.h"
 #include "analysis/health/liveness.h"
 
 #define TOGETHER_MS 5000 /* reports of one failure differ by up to this much */
@@ -243,7 +243,7 @@ static void write_row(const struct server_table *t, const struct row *r)
 	}
 	buf_addch(p->out, '\n');
 	if (note)
-		report_wrap(p->out, "", NOTE_INDENT, note, p->columns);
+		wrap_add(p->out, "", NOTE_INDENT, note, p->columns);
 }
 
 void snapshot_servers(struct snapshot *s)

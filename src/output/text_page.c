@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "base/wrap.h"
 #include "model/inventory/node_labels.h"
-#include "output/report_private.h"
 
 #define LABEL_COLUMNS 12
 
@@ -21,7 +21,7 @@ void text_page_verbatim(struct text_page *p, const char *label, int indent, cons
 	p->wants_gap = false;
 	p->label = label;
 	if (p->columns > 0 && !is_command)
-		report_wrap(p->out, margin, LABEL_COLUMNS + indent, text, p->columns);
+		wrap_add(p->out, margin, LABEL_COLUMNS + indent, text, p->columns);
 	else
 		buf_addf(p->out, "%-*s%s\n", LABEL_COLUMNS + indent, margin, text);
 }

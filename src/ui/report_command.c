@@ -1,7 +1,5 @@
 /* w and :write: the report of the deployment shown, into a file. */
 #include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -16,20 +14,12 @@ static void report_done(const char *path, int error, void *owner)
 {
 	struct app *app = owner;
 	char name[160];
-	app->report_save = NULL;
+	app->file_save = NULL;
 	text_clean(name, sizeof(name), path, strlen(path));
 	if (error == 0)
 		app_notice(app, HEALTH_OK, "report written: %s", name);
 	else
 		app_notice(app, HEALTH_WARNING, "no report, %s: %s", name, strerror(error));
-}
-
-bool ui_expand_home(const char *path, char *out, size_t size)
-{
-	const char *home = getenv("HOME");
-	bool of_home = strncmp(path, "~/", 2) == 0 && home != NULL;
-	int len = snprintf(out, size, "%s%s", of_home ? home : "", of_home ? path + 1 : path);
-	return len >= 0 && (size_t)len < size;
 }
 
 /* On the screen of failovers the selected one alone; 0: the incident. */
@@ -48,14 +38,14 @@ void ui_write_report(struct ui *ui, const char *path)
 	const struct app *shown = ui_shown_app(ui);
 	const struct view_context c = ui_context(ui);
 	const struct deployment *d = model_deployment(c.model, c.deployment_id);
-	char name[REPORT_PATH_BYTES], called[64], where[REPORT_PATH_BYTES] = "";
+	char name[SAVE_PATH_BYTES], called[64], where[SAVE_PATH_BYTES] = "";
 	struct buf text = BUF_INIT;
-	if (d == NULL || app->report_save != NULL) {
+	if (d == NULL || app->file_save != NULL) {
 		app_notice(app, HEALTH_WARNING, d == NULL ? "nothing to report yet"
 							  : "a report is already being written");
 		return;
 	}
-	if (path != NULL && !ui_expand_home(path, where, sizeof(where))) {
+	if (path != NULL && !file_save_expand_home(path, where, sizeof(where))) {
 		app_notice(app, HEALTH_WARNING, "no report: %s", strerror(ENAMETOOLONG));
 		return;
 	}
@@ -75,6 +65,6 @@ void ui_write_report(struct ui *ui, const char *path)
 	} else {
 		text_format(called, sizeof(called), "%.*s-failover-%u", STEM_NAME_BYTES, d->name, failover_id);
 	}
-	report_name(called, o.wall_ms, "md", name, sizeof(name));
-	app->report_save = report_save_start(app->loop, &text, where, name, report_done, app);
+	file_save_name(called, o.wall_ms, "md", name, sizeof(name));
+	app->file_save = file_save_start(app->loop, &text, where, name, report_done, app);
 }

@@ -10,7 +10,7 @@
 /* Makes the path absolute, because the operator may not know the working directory. */
 static void full_path(const char *path, char *out, size_t size)
 {
-	char directory[REPORT_PATH_BYTES], absolute[2 * REPORT_PATH_BYTES + 2];
+	char directory[SAVE_PATH_BYTES], absolute[2 * SAVE_PATH_BYTES + 2];
 	bool relative = path[0] != '/' && getcwd(directory, sizeof(directory));
 
 	snprintf(absolute, sizeof(absolute), "%s%s%s", relative ? directory : "",
@@ -23,7 +23,7 @@ static void on_screenshot_saved(const char *path, int error, void *owner)
 	struct app *app = owner;
 	char name[160];
 
-	app->report_save = NULL;
+	app->file_save = NULL;
 	full_path(path, name, sizeof(name));
 	if (error == 0)
 		app_notice(app, HEALTH_OK, "screenshot saved: %s", name);
@@ -34,9 +34,9 @@ static void on_screenshot_saved(const char *path, int error, void *owner)
 /* Defers the screenshot to the next frame, which no longer shows the `:` prompt. */
 void ui_want_picture(struct ui *ui, const char *path)
 {
-	if (ui->app->report_save) {
+	if (ui->app->file_save) {
 		app_notice(ui->app, HEALTH_WARNING, "a file is being written already");
-	} else if (!ui_expand_home(path, ui->picture_path, sizeof(ui->picture_path))) {
+	} else if (!file_save_expand_home(path, ui->picture_path, sizeof(ui->picture_path))) {
 		app_notice(ui->app, HEALTH_WARNING, "no screenshot: %s", strerror(ENAMETOOLONG));
 	} else {
 		ui->picture_due = true;
@@ -52,10 +52,10 @@ void ui_take_picture(struct ui *ui)
 	const struct view_context c = ui_context(ui);
 	const struct deployment *d = model_deployment(c.model, c.deployment_id);
 	struct buf svg = BUF_INIT;
-	char name[REPORT_PATH_BYTES];
+	char name[SAVE_PATH_BYTES];
 
 	screen_svg(ui->screen, &svg);
-	report_name(d ? d->name : "screen", c.shown_wall_ms, "svg", name, sizeof(name));
-	ui->app->report_save = report_save_start(ui->app->loop, &svg, ui->picture_path, name,
-						 on_screenshot_saved, ui->app);
+	file_save_name(d ? d->name : "screen", c.shown_wall_ms, "svg", name, sizeof(name));
+	ui->app->file_save = file_save_start(ui->app->loop, &svg, ui->picture_path, name,
+					     on_screenshot_saved, ui->app);
 }

@@ -5,7 +5,7 @@
 #include <ev.h>
 
 #include "app/app.h"
-#include "output/report_save.h"
+#include "output/file_save.h"
 #include "tui/keys.h"
 #include "tui/prompt.h"
 #include "tui/screen.h"
@@ -95,7 +95,7 @@ struct ui {
 	size_t back_count;
 	struct { int64_t at_ms; uintptr_t list; uint64_t row; } clicked; /* last; at_ms 0: none */
 	bool picture_due;         /* the next frame is saved ... */
-	char picture_path[REPORT_PATH_BYTES]; /* ... there; "": under a name of its own */
+	char picture_path[SAVE_PATH_BYTES]; /* ... there; "": under a name of its own */
 	struct ui_help help;
 	bool prompting;
 	struct prompt prompt;
@@ -284,8 +284,6 @@ void ui_show_action(struct ui *ui, struct action *a);
 /* The incident report of the deployment shown. path: a file or a folder; NULL: a name of its own in
  * the current folder. What comes of it is a notice. */
 void ui_write_report(struct ui *ui, const char *path);
-/* "~/x" as a shell would take it. False: too long. */
-bool ui_expand_home(const char *path, char *out, size_t size);
 
 /* --- screenshot_command.c --- */
 /* The next frame, as a picture; path as for a report. */

@@ -13,7 +13,7 @@
 
 #include "model/failover/failovers.h"
 #include "output/report.h"
-#include "output/report_save.h"
+#include "output/file_save.h"
 #include "tests/unit/helpers/published.h"
 
 static void write_report(const struct world *w, const char *recording, struct buf *out)
@@ -430,7 +430,7 @@ static void hostile_words(void **state)
 /* --- the file ---------------------------------------------------------------------------------- */
 
 struct outcome {
-	char path[REPORT_PATH_BYTES];
+	char path[SAVE_PATH_BYTES];
 	int error, calls;
 };
 
@@ -448,7 +448,7 @@ static struct outcome save_as(const char *path, const char *words)
 	struct outcome o = { .calls = 0 };
 	struct buf text = BUF_INIT;
 	buf_addstr(&text, words);
-	assert_non_null(report_save_start(loop, &text, path, "name.md", on_done, &o));
+	assert_non_null(file_save_start(loop, &text, path, "name.md", on_done, &o));
 	assert_null(text.data);
 	ev_run(loop, 0); /* until the watcher is gone */
 	assert_int_equal(o.calls, 1);
@@ -524,12 +524,12 @@ static void full(void **state)
 
 static void names(void **state)
 {
-	char name[REPORT_PATH_BYTES];
+	char name[SAVE_PATH_BYTES];
 	(void)state;
-	report_name("mymaster", WALL, "md", name, sizeof(name));
+	file_save_name("mymaster", WALL, "md", name, sizeof(name));
 	assert_has(name, "redoubt-mymaster-2026");
 	assert_int_equal(strlen(name), strlen("redoubt-mymaster-20261121T123107Z.md"));
-	report_name("../../etc/a b", WALL, "svg", name, sizeof(name));
+	file_save_name("../../etc/a b", WALL, "svg", name, sizeof(name));
 	assert_has(name, "redoubt-..-..-etc-a-b-");
 	assert_null(strchr(name, '/'));
 }

@@ -1,4 +1,4 @@
-#include "output/report_save.h"
+#include "output/file_save.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,10 +17,10 @@
 #define NAMES_MAX   1000 /* -2 to -1000: more are no accident */
 #define STOP_WAIT_MS 1000
 
-struct report_save {
+struct file_save {
 	struct background_job *job;
 	struct buf text;
-	char path[REPORT_PATH_BYTES], name[REPORT_PATH_BYTES];
+	char path[SAVE_PATH_BYTES], name[SAVE_PATH_BYTES];
 	int error;
 	void (*done)(const char *path, int error, void *owner);
 	void *owner;
@@ -28,13 +28,21 @@ struct report_save {
 
 /* --- names ------------------------------------------------------------------------------------------ */
 
+bool file_save_expand_home(const char *path, char *out, size_t size)
+{
+	const char *home = getenv("HOME");
+	bool of_home = strncmp(path, "~/", 2) == 0 && home != NULL;
+	int len = snprintf(out, size, "%s%s", of_home ? home : "", of_home ? path + 1 : path);
+	return len >= 0 && (size_t)len < size;
+}
+
 static bool is_plain(char c)
 {
 	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
 	       c == '-' || c == '_';
 }
 
-void report_name(const char *deployment, int64_t wall_ms, const char *ending, char *out, size_t size)
+void file_save_name(const char *deployment, int64_t wall_ms, const char *ending, char *out, size_t size)
 {
 	char name[41], iso[CLOCK_ISO_BYTES], stamp[CLOCK_ISO_BYTES];
 	size_t len = 0, at = 0;
@@ -64,7 +72,7 @@ static bool numbered(const char *path, int n, char *out, size_t size)
 }
 
 /* A folder gets the usual name in it. */
-static bool resolve(struct report_save *s)
+static bool resolve(struct file_save *s)
 {
 	struct stat st;
 	size_t len = strlen(s->path);
@@ -82,9 +90,9 @@ static bool resolve(struct report_save *s)
 /* --- the thread --------------------------------------------------------------------------------------- */
 
 /* Returns a descriptor, or -1 with errno; path becomes the name that was free. */
-static int create(struct report_save *s)
+static int create(struct file_save *s)
 {
-	char path[REPORT_PATH_BYTES];
+	char path[SAVE_PATH_BYTES];
 	for (int n = 1; n <= NAMES_MAX; n++) {
 		if (!numbered(s->path, n, path, sizeof(path))) {
 			errno = ENAMETOOLONG;
@@ -111,7 +119,7 @@ static int write_text(int fd, const struct buf *text)
 	return fsync(fd) == 0 || errno == EINVAL ? 0 : errno;
 }
 
-static int save(struct report_save *s, const struct buf *text)
+static int save(struct file_save *s, const struct buf *text)
 {
 	if (!resolve(s))
 		return ENAMETOOLONG;
@@ -121,15 +129,15 @@ static int save(struct report_save *s, const struct buf *text)
 	int error = write_text(fd, text);
 	if (close(fd) != 0 && error == 0)
 		error = errno;
-	/* Half a report would be taken for a whole one. */
+	/* Half a file would be taken for a whole one. */
 	if (error != 0)
 		unlink(s->path);
 	return error;
 }
 
-static void write_report(void *data)
+static void write_file(void *data)
 {
-	struct report_save *s = data;
+	struct file_save *s = data;
 	s->error = save(s, &s->text);
 	buf_free(&s->text);
 }
@@ -138,25 +146,25 @@ static void write_report(void *data)
 
 static void on_finished(void *data)
 {
-	struct report_save *s = data;
+	struct file_save *s = data;
 	s->done(s->path, s->error, s->owner);
 	free(s);
 }
 
-struct report_save *report_save_start(struct ev_loop *loop, struct buf *text, const char *path,
-				      const char *name,
-				      void (*done)(const char *path, int error, void *owner), void *owner)
+struct file_save *file_save_start(struct ev_loop *loop, struct buf *text, const char *path,
+				  const char *name,
+				  void (*done)(const char *path, int error, void *owner), void *owner)
 {
-	struct report_save *s = mem_alloc(sizeof(*s));
-	*s = (struct report_save){ .text = *text, .done = done, .owner = owner };
+	struct file_save *s = mem_alloc(sizeof(*s));
+	*s = (struct file_save){ .text = *text, .done = done, .owner = owner };
 	text_format(s->name, sizeof(s->name), "%s", name);
 	text_format(s->path, sizeof(s->path), "%s", path != NULL ? path : "");
 	*text = (struct buf)BUF_INIT;
-	s->job = background_job_start(loop, write_report, on_finished, s);
+	s->job = background_job_start(loop, write_file, on_finished, s);
 	return s;
 }
 
-void report_save_stop(struct report_save *s)
+void file_save_stop(struct file_save *s)
 {
 	if (s != NULL)
 		background_job_cancel(s->job, STOP_WAIT_MS, free);
