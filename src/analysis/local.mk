@@ -65,9 +65,6 @@ libanalysis_a_SOURCES += \
 	src/analysis/endpoint/tracking.c src/analysis/endpoint/tracking.h
 
 libanalysis_a_SOURCES += \
-	src/analysis/events/incident_outages.c src/analysis/events/incident_sources.c \
-	src/analysis/events/incidents.c src/analysis/events/incidents.h \
-	src/analysis/events/server_faults.c src/analysis/events/server_faults.h \
 	src/analysis/events/digest.c src/analysis/events/digest.h \
 	src/analysis/events/event_format.c src/analysis/events/event_format.h
 

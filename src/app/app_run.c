@@ -42,7 +42,7 @@
 #include "app/recording/replay.h"
 #include "app/switchover/journal_scan.h"
 #include "app/history/target_fallback.h"
-#include "app/logs/app_logs.h"
+#include "features/server_logs/server_logs.h"
 #include "app/alert/wanted_replicas.h"
 #include "base/user_group.h"
 #include "output/step_line.h"

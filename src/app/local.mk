@@ -37,7 +37,6 @@ libapp_a_SOURCES += \
 	src/app/cli/run_commands.h \
 	src/app/cli/run_confirm.c src/app/cli/run_confirm.h \
 	src/app/cli/run_drain.c \
-	src/app/cli/run_explain.c src/app/cli/run_explain.h \
 	src/app/cli/run_find.c src/app/cli/run_find.h \
 	src/app/cli/run_gate.c src/app/cli/run_gate.h \
 	src/app/cli/run_lost_writes.c src/app/cli/run_lost_writes.h \
@@ -146,10 +145,6 @@ libapp_a_SOURCES += \
 	src/app/switchover/recovery_run.c src/app/switchover/recovery_run.h \
 	src/app/switchover/supervisor.c src/app/switchover/supervisor.h \
 	src/app/switchover/unfinished_report.c src/app/switchover/unfinished_report.h
-
-libapp_a_SOURCES += \
-	src/app/logs/app_logs.c src/app/logs/app_logs.h \
-	src/app/logs/log_fetch.c src/app/logs/log_fetch.h
 
 libapp_a_SOURCES += \
 	src/app/preflight/preflight_run.c src/app/preflight/preflight_run.h

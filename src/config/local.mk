@@ -6,7 +6,6 @@ libconfig_a_SOURCES = \
 	src/config/connection_string.c src/config/connection_string.h \
 	src/config/endpoint_setting.c src/config/endpoint_setting.h \
 	src/config/history_limits.c src/config/history_limits.h \
-	src/config/log_command.c src/config/log_command.h \
 	src/config/options.c src/config/options.h \
 	src/config/options_file.c \
 	src/config/options_help.c \

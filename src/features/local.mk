@@ -3,3 +3,5 @@
 libfeatures_a_SOURCES =
 
 include src/features/memkeys/local.mk
+include src/features/reports/local.mk
+include src/features/server_logs/local.mk

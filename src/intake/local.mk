@@ -5,14 +5,9 @@ libintake_a_SOURCES = \
 	src/intake/apply_cluster.c \
 	src/intake/apply_info.c \
 	src/intake/apply_local.c \
-	src/intake/apply_logs.c src/intake/apply_logs.h \
-	src/intake/apply_logs_private.h \
 	src/intake/apply_message.c \
 	src/intake/apply_relayed.c \
 	src/intake/apply_sentinel.c \
 	src/intake/departures.c src/intake/departures.h \
 	src/intake/departures_legacy.c \
-	src/intake/log_data.c \
-	src/intake/log_outages.c \
-	src/intake/log_failovers.c \
 	src/intake/model_apply.c

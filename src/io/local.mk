@@ -107,12 +107,3 @@ libio_a_SOURCES += \
 	src/io/redis/sha256.c src/io/redis/sha256.h \
 	src/io/redis/slot_stats.c src/io/redis/slot_stats.h \
 	src/io/redis/slow_log.c src/io/redis/slow_log.h
-
-libio_a_SOURCES += \
-	src/io/logs/log_bytes.c src/io/logs/log_bytes.h \
-	src/io/logs/log_export.c src/io/logs/log_export.h \
-	src/io/logs/log_record.c src/io/logs/log_record.h \
-	src/io/logs/log_line.c src/io/logs/log_line.h \
-	src/io/logs/log_message.c src/io/logs/log_message.h \
-	src/io/logs/log_reader.c src/io/logs/log_reader.h \
-	src/io/logs/log_time.c src/io/logs/log_time.h

@@ -93,7 +93,6 @@ libmodel_a_SOURCES += \
 	src/model/events/aggregate.c \
 	src/model/events/event.c src/model/events/event.h \
 	src/model/events/event_ring.h \
-	src/model/events/incident_facts.c src/model/events/incident_facts.h \
 	src/model/events/model_event.c \
 	src/model/events/notable.c
 
@@ -120,7 +119,6 @@ libmodel_a_SOURCES += \
 	src/model/history/import_copies.c src/model/history/import_copies.h \
 	src/model/history/import_deployments.c \
 	src/model/history/import_peaks.c src/model/history/import_peaks.h \
-	src/model/history/import_logs.c src/model/history/import_logs.h \
 	src/model/history/import_lost_writes.c \
 	src/model/history/past.c src/model/history/past.h
 
@@ -187,12 +185,3 @@ libmodel_a_SOURCES += \
 
 libmodel_a_SOURCES += \
 	src/model/switchover/unfinished_switchover.c src/model/switchover/unfinished_switchover.h
-
-libmodel_a_SOURCES += \
-	src/model/logs/log_addresses.c \
-	src/model/logs/log_clocks.c \
-	src/model/logs/log_links.c \
-	src/model/logs/log_warnings.h \
-	src/model/logs/log_writers.c \
-	src/model/logs/server_logs.c src/model/logs/server_logs.h \
-	src/model/logs/server_logs_private.h

@@ -5,7 +5,6 @@ liboutput_a_SOURCES = \
 	src/output/output.c src/output/output.h \
 	src/output/output_alerts.c src/output/output_alerts.h \
 	src/output/cli_line.c src/output/cli_line.h \
-	src/output/report_page.c src/output/report_page.h \
 	src/output/step_line.c src/output/step_line.h \
 	src/output/output_plan.c src/output/output_plan.h \
 	src/output/output_causes.c src/output/output_causes.h \
@@ -18,7 +17,6 @@ liboutput_a_SOURCES = \
 	src/output/output_info.h \
 	src/output/output_json.c \
 	src/output/output_load.c src/output/output_load.h \
-	src/output/output_logs.c src/output/output_logs.h \
 	src/output/output_metrics.c src/output/output_metrics.h \
 	src/output/output_metrics_servers.c src/output/output_metrics_servers.h \
 	src/output/output_roll.c src/output/output_roll.h \
@@ -29,13 +27,7 @@ liboutput_a_SOURCES = \
 	src/output/snapshot_readiness.c \
 	src/output/snapshot_servers.c \
 	src/output/snapshot_summary.c \
-	src/output/text_page.c src/output/text_page.h \
-	src/output/report.c src/output/report.h \
-	src/output/report_failovers.c \
-	src/output/report_load.c \
-	src/output/report_private.h \
-	src/output/report_state.c \
-	src/output/report_summary.c
+	src/output/text_page.c src/output/text_page.h
 
 liboutput_a_SOURCES += \
 	src/output/file_save.c src/output/file_save.h

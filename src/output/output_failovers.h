@@ -5,7 +5,7 @@
 #include <jansson.h>
 
 #include "model/model.h"
-#include "model/logs/server_logs.h"
+#include "features/server_logs/log_entries.h"
 
 /* The deployment's, oldest first. All times are milliseconds since the first step. */
 json_t *failovers_json(const struct model *m, const struct deployment *d, int64_t now_ms,

@@ -6,7 +6,6 @@ libui_a_SOURCES = \
 	src/ui/copy_command.c src/ui/copy_command.h \
 	src/ui/crash.c src/ui/crash.h \
 	src/ui/key_priority.c src/ui/key_priority.h \
-	src/ui/report_command.c \
 	src/ui/screenshot_command.c \
 	src/ui/ui.c src/ui/ui.h \
 	src/ui/ui_action.c \

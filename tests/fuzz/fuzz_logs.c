@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "intake/apply_logs.h"
-#include "io/logs/log_reader.h"
-#include "output/output_logs.h"
+#include "features/server_logs/apply_logs.h"
+#include "features/server_logs/log_reader.h"
+#include "features/server_logs/explain_output.h"
 
 #define NOW_MS INT64_C(1800000000000)
 

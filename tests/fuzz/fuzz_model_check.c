@@ -11,7 +11,7 @@
 #include "analysis/health/health.h"
 #include "model/cluster/slots.h"
 #include "output/output.h"
-#include "output/report.h"
+#include "features/reports/reports.h"
 #include "analysis/replication/lag.h"
 
 /* --- what must hold ---------------------------------------------------------------------------- */

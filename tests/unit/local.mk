@@ -182,7 +182,7 @@ UNIT_TESTS += \
 	tests/unit/model/test_known_server \
 	tests/unit/model/test_route \
 	tests/unit/model/test_series \
-	tests/unit/io/logs/test_server_logs \
+	tests/unit/features/server_logs/test_server_logs \
 	tests/unit/io/net/test_http_server \
 	tests/unit/io/net/test_link_greeting \
 	tests/unit/io/net/test_link_own \
@@ -195,9 +195,9 @@ UNIT_TESTS += \
 	tests/unit/output/test_metrics \
 	tests/unit/output/test_snapshot_text \
 	tests/unit/output/test_output \
-	tests/unit/output/test_log_incidents \
-	tests/unit/output/test_report \
-	tests/unit/output/test_report_page \
+	tests/unit/features/server_logs/test_log_incidents \
+	tests/unit/features/reports/test_report \
+	tests/unit/features/reports/test_report_page \
 	tests/unit/io/poll/test_watch_brief \
 	tests/unit/io/poll/test_watch_clients \
 	tests/unit/io/recording/test_keyframe_tables \

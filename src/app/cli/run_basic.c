@@ -10,7 +10,7 @@
 #include "app/cli/snapshot_wait.h"
 #include "output/output_metrics.h"
 #include "app/recording/replay.h"
-#include "app/logs/app_logs.h"
+#include "features/server_logs/server_logs.h"
 #include "app/hangup.h"
 
 /* Writes out to standard output, the whole of it. Returns errno, 0 when all went out. */

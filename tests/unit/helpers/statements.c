@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "output/output.h"
 #include "output/output_metrics.h"
-#include "output/report.h"
+#include "features/reports/reports.h"
 #include "recorded.h"
 #include "statement_rows.h"
 

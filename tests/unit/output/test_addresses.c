@@ -13,7 +13,7 @@
 #include "analysis/events/event_format.h"
 #include "output/output.h"
 #include "output/output_metrics.h"
-#include "output/report.h"
+#include "features/reports/reports.h"
 #include "io/recording/player.h"
 #include "tests/unit/helpers/takeovers.h"
 #include "tui/prompt.h"

@@ -5,7 +5,7 @@
 #include "model/failover/failovers.h"
 #include "model/history/history_import.h"
 #include "model/history/import_copies.h"
-#include "output/report.h"
+#include "features/reports/reports.h"
 #include "tests/unit/helpers/actions.h"
 #include "tests/unit/helpers/kept_world.h"
 #include "tests/unit/helpers/outage_group.h"

@@ -3,7 +3,7 @@
 
 #include "tests/unit/helpers/failover_records.h"
 #include "analysis/health/outages.h"
-#include "output/report.h"
+#include "features/reports/reports.h"
 #include "analysis/status_line/headline.h"
 #include "tests/unit/helpers/worlds.h"
 

@@ -1,5 +1,5 @@
 /* Tests the causes of network faults. tests/live/reach injects the same faults into real servers. */
-#include "analysis/events/incidents.h"
+#include "features/reports/incidents.h"
 #include "tests/unit/helpers/three_hosts.h"
 
 #include "analysis/health/connect_advice.h"
