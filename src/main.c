@@ -16,7 +16,7 @@
 #include "app/cli/run_lost_writes.h"
 #include "config/options.h"
 #include "ui/ui.h"
-#include "features/server_logs/run_explain.h"
+#include "features/server_logs/server_logs.h"
 
 /* Of what was printed; 0, or the status with one line said. */
 static int finish_stdout(void)

@@ -1,7 +1,6 @@
 #include "output/output_failovers.h"
 
 #include "base/clock.h"
-#include "model/failover/failovers.h"
 #include "output/output_values.h"
 #include "base/number.h"
 
@@ -10,13 +9,7 @@ static json_t *since(const struct failover_record *f, int64_t at_ms)
 	return failover_time_is_known(f, at_ms) ? json_integer(at_ms - failover_begin_ms(f)) : json_null();
 }
 
-static void add_evidence(json_t *o, const struct server_logs *logs, const struct log_entry *line)
-{
-	char place[LOG_PLACE_BYTES];
-	json_object_set_new(o, "evidence", value_text(server_logs_place(logs, line, place)));
-}
-
-static json_t *phases_json(const struct failover_record *f, const struct server_logs *logs)
+static json_t *phases_json(const struct failover_record *f, const char *const *step_places)
 {
 	enum failover_step order[STEP_COUNT];
 	size_t count = failover_steps_in_order(f, order);
@@ -30,8 +23,8 @@ static json_t *phases_json(const struct failover_record *f, const struct server_
 		json_object_set_new(o, "length_ms", json_integer(f->step_ms[s] - before));
 		json_object_set_new(o, "spread_ms", json_integer(failover_spread_ms(f, s)));
 		json_object_set_new(o, "sources", json_integer(f->step_sources[s]));
-		if (logs != NULL)
-			add_evidence(o, logs, server_logs_evidence(logs, f)->steps[s]);
+		if (step_places != NULL)
+			json_object_set_new(o, "evidence", value_text(step_places[s]));
 		json_array_append_new(list, o);
 		before = f->step_ms[s];
 	}
@@ -107,8 +100,8 @@ static json_t *started_by_json(const struct failover_record *f)
 	return o;
 }
 
-static json_t *failover_json(const struct model *m, const struct failover_record *f, int64_t now_ms,
-			     const struct server_logs *logs)
+json_t *failover_json(const struct model *m, const struct failover_record *f, int64_t now_ms,
+		      const char *cause_place, const char *const *step_places)
 {
 	char iso[CLOCK_ISO_BYTES], outcome[SENTENCE_BYTES];
 	int64_t end = f->over ? failover_end_ms(f) : now_ms;
@@ -121,8 +114,8 @@ static json_t *failover_json(const struct model *m, const struct failover_record
 	json_object_set_new(o, "old_master", value_text(f->old_master));
 	json_object_set_new(o, "new_master", value_text(f->new_master));
 	json_object_set_new(o, "cause", value_string(failover_cause_name(f->cause)));
-	if (logs != NULL)
-		add_evidence(o, logs, server_logs_evidence(logs, f)->cause);
+	if (cause_place != NULL)
+		json_object_set_new(o, "evidence", value_text(cause_place));
 	json_object_set_new(o, "origin", value_string(failover_is_inferred(f) ? "inferred" :
 						      f->origin == FAILOVER_LOGGED ? "logs" : "observed"));
 	json_object_set_new(o, "old_master_lived", json_boolean(f->old_lived));
@@ -146,20 +139,19 @@ static json_t *failover_json(const struct model *m, const struct failover_record
 	json_object_set_new(o, "lost_bytes_at_most", value_number(failover_lost_bytes(f)));
 	json_object_set_new(o, "demoted_ms", since(f, f->demoted_ms));
 	json_object_set_new(o, "client", client_json(f));
-	json_object_set_new(o, "phases", phases_json(f, logs));
+	json_object_set_new(o, "phases", phases_json(f, step_places));
 	json_object_set_new(o, "observers", observers_json(m, f));
 	json_object_set_new(o, "replicas", replicas_json(f));
 	return o;
 }
 
-json_t *failovers_json(const struct model *m, const struct deployment *d, int64_t now_ms,
-		       const struct server_logs *logs)
+json_t *failovers_json(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
 	json_t *list = json_array();
 	for (size_t i = 0; i < model_failover_count(m); i++) {
 		const struct failover_record *f = model_failover_at(m, i);
 		if (f->deployment_id == d->id && !failover_lost_race(m, f))
-			json_array_append_new(list, failover_json(m, f, now_ms, logs));
+			json_array_append_new(list, failover_json(m, f, now_ms, NULL, NULL));
 	}
 	return list;
 }

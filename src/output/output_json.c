@@ -475,7 +475,7 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 	json_object_set_new(o, "cluster", cluster_json(m, d, now_ms));
 	json_object_set_new(o, "shards", shards);
 	json_object_set_new(o, "nodes", nodes);
-	json_object_set_new(o, "failovers", failovers_json(m, d, now_ms, NULL));
+	json_object_set_new(o, "failovers", failovers_json(m, d, now_ms));
 	json_object_set_new(o, "findings", findings_json(m, d, now_ms, muted));
 	json_object_set_new(o, "fault_domains", domains_json(m, d, now_ms));
 	return o;

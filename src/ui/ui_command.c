@@ -5,6 +5,7 @@
 #include "app/action/app_demotion.h"
 #include "app/demo/app_demo.h"
 #include "features/memkeys/memkeys.h"
+#include "features/reports/reports.h"
 #include "ui/ui_cli.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_mouse.h"
@@ -182,7 +183,7 @@ static void pick_theme(struct ui *ui, enum command cmd)
 static void write_report(struct ui *ui, enum command cmd)
 {
 	(void)cmd;
-	ui_write_report(ui, NULL);
+	report_command(ui, NULL);
 }
 
 static void save_picture(struct ui *ui, enum command cmd)

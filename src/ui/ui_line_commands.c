@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
+#include "features/reports/reports.h"
 #include "ui/ui_keep_writes.h"
 #include "ui/ui_members.h"
 #include "ui/ui_menu.h"
@@ -339,7 +340,7 @@ static bool run_interval(struct ui *ui, const char *argument, struct buf *err)
 static bool run_write(struct ui *ui, const char *argument, struct buf *err)
 {
 	(void)err; /* what becomes of it is a notice */
-	ui_write_report(ui, argument);
+	report_command(ui, argument);
 	return true;
 }
 

@@ -280,11 +280,6 @@ void ui_open_dialog(struct ui *ui, const struct action_kind *kind, const struct 
 /* Shows an action that is already open. */
 void ui_show_action(struct ui *ui, struct action *a);
 
-/* --- report_command.c --- */
-/* The incident report of the deployment shown. path: a file or a folder; NULL: a name of its own in
- * the current folder. What comes of it is a notice. */
-void ui_write_report(struct ui *ui, const char *path);
-
 /* --- screenshot_command.c --- */
 /* The next frame, as a picture; path as for a report. */
 void ui_want_picture(struct ui *ui, const char *path);

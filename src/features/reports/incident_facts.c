@@ -1,11 +1,31 @@
 #include "features/reports/incident_facts.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/endpoint.h"
 #include "base/mem.h"
 #include "base/pool.h"
 #include "base/text.h"
+
+const struct logged_failover *logged_failover_of(const struct logged_past *logs,
+						 const struct failover_record *f)
+{
+	return logs ? &logs->failovers[f->id % FAILOVERS_MAX] : NULL;
+}
+
+const char *logged_short_name(struct pool *strings, const char *directory, size_t directory_len,
+			      const char *name)
+{
+	char id[sizeof("node 01234567")];
+
+	text_format(id, sizeof(id), "node %.8s", name);
+	if (strspn(name, "0123456789abcdef") == ID_BYTES - 1)
+		return pool_take(strings, id);
+	if (strncmp(name, directory, directory_len) == 0)
+		name += directory_len;
+	return pool_take(strings, name);
+}
 
 const struct fact_kind_info *fact_kind_info(enum fact_kind kind)
 {

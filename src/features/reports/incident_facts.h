@@ -1,11 +1,9 @@
-/* The statements of a report, each with its evidence. They come from server logs
- * (features/server_logs/apply_logs.h) or from what redoubt observed; features/reports/incidents.h groups them. */
+/* The statements of a report, each with its evidence. They come from server logs, or from what
+ * redoubt observed; incidents.h groups them. Other features get this file through reports.h. */
 #ifndef REPORTS_INCIDENT_FACTS_H
 #define REPORTS_INCIDENT_FACTS_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "model/failover/failovers.h"
 
 #define INCIDENT_GAP_MS 300000 /* a longer quiet period separates two incidents */
 
@@ -85,6 +83,36 @@ struct incident_facts {
 	size_t count, cap;
 	struct pool *strings; /* equal texts have equal pointers */
 };
+
+/* The log lines that prove a failover, each as "FILE:LINE"; "": there is none. */
+struct logged_failover {
+	const char *steps[STEP_COUNT], *cause;
+	int64_t cause_ms;
+	bool was_master;         /* the new master, by its own log, before this failover */
+	bool is_known_by_switch; /* STEP_ROLE_MASTER has no other line than STEP_SWITCHED */
+	unsigned peer_votes;     /* that the leader logged */
+};
+
+/* What server logs show beyond the model that was made from them. */
+struct logged_past {
+	const struct incident_facts *facts;
+	struct logged_failover failovers[FAILOVERS_MAX]; /* by id, modulo the size */
+	int64_t first_ms;                                /* of the period to report */
+	size_t source_count;
+	const char
+	    *directory; /* the names of all sources begin with its first directory_len bytes */
+	size_t directory_len;
+	struct pool *strings; /* for short names */
+	const char *caveats;  /* sentences about the clocks, and about what was left out */
+};
+
+/* Returns NULL if `logs` is NULL. */
+const struct logged_failover *logged_failover_of(const struct logged_past *logs,
+						 const struct failover_record *f);
+/* Shortens the name of a logged server without an address: a cluster node id, or the path of its
+ * log. The result belongs to `strings`. */
+const char *logged_short_name(struct pool *strings, const char *directory, size_t directory_len,
+			      const char *name);
 
 const struct fact_kind_info *fact_kind_info(enum fact_kind kind);
 /* Copies the fact and its evidence. The result is valid until the next call. */

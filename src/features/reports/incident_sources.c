@@ -37,7 +37,10 @@ static struct incident_fact as(struct incident_fact fact, enum fact_kind kind)
 
 static const char *name_of(const struct incident_scope *s, const char *addr)
 {
-	return s->logs && addr[0] ? server_logs_short_name(s->logs, addr) : addr;
+	if (!s->logs || !addr[0])
+		return addr;
+	return logged_short_name(s->logs->strings, s->logs->directory, s->logs->directory_len,
+				 addr);
 }
 
 /* True if a replica became a master without replacing its own. */
@@ -86,7 +89,7 @@ static void add_promotion(const struct incident_scope *s, const struct server_fa
 			  const struct failover_record *f, struct incident_fact fact,
 			  struct incident_facts *out)
 {
-	const struct log_evidence *lines = s->logs ? server_logs_evidence(s->logs, f) : NULL;
+	const struct logged_failover *lines = logged_failover_of(s->logs, f);
 	bool by_sentinels =
 	    f->kind == KIND_SENTINEL &&
 	    (f->leader[0] || (f->step_ms[STEP_SWITCHED] != 0 && f->cause == CAUSE_CRASH));
@@ -115,8 +118,7 @@ static void add_promotion(const struct incident_scope *s, const struct server_fa
 		text_append(how, sizeof(how), " to replace %s", name_of(s, f->old_master));
 	/* A server that was down or cut off learns of the promotion late. */
 	bool is_late = f->origin == FAILOVER_LOGGED && fact.from_ms == f->step_ms[STEP_SWITCHED] &&
-		       f->leader_id == 0 &&
-		       (!lines || lines->steps[STEP_ROLE_MASTER] == lines->steps[STEP_SWITCHED]);
+		       f->leader_id == 0 && (!lines || lines->is_known_by_switch);
 
 	if (!s->logs)
 		fact.from_ms = promotion_ms(s->m, f);
@@ -295,13 +297,13 @@ static void add_observed_failover(const struct incident_scope *s, const struct f
 				  (long long)ms);
 }
 
-static const struct log_entry *last_step(const struct log_evidence *lines)
+static const char *last_step(const struct logged_failover *lines)
 {
-	const struct log_entry *e = lines->steps[STEP_ROLE_MASTER];
+	const char *place = lines->steps[STEP_ROLE_MASTER];
 
-	for (int s = STEP_COUNT; !e && s-- > 0;)
-		e = lines->steps[s];
-	return e;
+	for (int s = STEP_COUNT; !place[0] && s-- > 0;)
+		place = lines->steps[s];
+	return place;
 }
 
 /* A cluster's record opens when a master fails, and can miss the promotion that replaces it. */
@@ -318,15 +320,14 @@ static void add_unreplaced(const struct incident_scope *s, const struct failover
 static void add_failover(const struct incident_scope *s, const struct server_faults *faults,
 			 const struct failover_record *f, struct incident_facts *out)
 {
-	const struct log_evidence *lines = s->logs ? server_logs_evidence(s->logs, f) : NULL;
+	const struct logged_failover *lines = logged_failover_of(s->logs, f);
 	int64_t replaced_ms = failover_replaced_ms(f);
 	int64_t both_ms = replaced_ms != 0 ? failover_two_masters_ms(f, s->now_ms) : 0;
-	char place[LOG_PLACE_BYTES], length[UNITS_BYTES];
-	struct incident_fact fact = {
-	    .kind = IF_ATTEMPT,
-	    .node_id = f->new_master_id,
-	    .from_ms = replaced_ms != 0 ? replaced_ms : failover_end_ms(f),
-	    .evidence = lines ? server_logs_place(s->logs, last_step(lines), place) : NULL};
+	char length[UNITS_BYTES];
+	struct incident_fact fact = {.kind = IF_ATTEMPT,
+				     .node_id = f->new_master_id,
+				     .from_ms = replaced_ms != 0 ? replaced_ms : failover_end_ms(f),
+				     .evidence = lines ? last_step(lines) : NULL};
 
 	/* A cluster's record opens on suspicion, before any election. */
 	if (!lines && f->kind == KIND_CLUSTER && f->abort_cause == ABORT_CAME_BACK)
@@ -353,9 +354,9 @@ static void add_failover(const struct incident_scope *s, const struct server_fau
 	}
 	fact.from_ms =
 	    !lines && f->step_ms[STEP_TRY] != 0 ? f->step_ms[STEP_TRY] : failover_begin_ms(f);
-	if (lines && lines->cause) {
-		server_logs_place(s->logs, lines->cause, place);
-		fact.from_ms = lines->cause->at_ms;
+	if (lines && lines->cause[0]) {
+		fact.evidence = lines->cause;
+		fact.from_ms = lines->cause_ms;
 	}
 	/* A failed action of redoubt's has its own event. */
 	if (f->cause >= CAUSE_MANUAL && (lines || replaced_ms != 0 || f->cause == CAUSE_MANUAL) &&
@@ -880,10 +881,10 @@ void incident_facts_collect(const struct incident_scope *s, struct incident_fact
 	const struct event_log *log = model_events(s->m);
 	struct server_faults faults = {0};
 
-	for (size_t i = 0; s->logs && i < s->logs->facts.count; i++)
-		if (s->logs->facts.items[i].deployment_id == s->d->id)
-			incident_fact_add(out, s->logs->facts.items[i], "%s",
-					  s->logs->facts.items[i].text);
+	for (size_t i = 0; s->logs && i < s->logs->facts->count; i++)
+		if (s->logs->facts->items[i].deployment_id == s->d->id)
+			incident_fact_add(out, s->logs->facts->items[i], "%s",
+					  s->logs->facts->items[i].text);
 	if (!s->logs) {
 		server_faults_of(s->m, s->d, s->now_ms, &faults);
 		incident_facts_add_outages(s, &faults, out);

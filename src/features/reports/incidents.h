@@ -3,7 +3,7 @@
 #define REPORTS_INCIDENTS_H
 
 #include "features/reports/server_faults.h"
-#include "features/server_logs/log_entries.h"
+#include "features/reports/incident_facts.h"
 
 #define INCIDENTS_MAX        200 /* the last ones in the order below are only counted */
 #define INCIDENT_SHORTEST_MS 100 /* the order of replies distorts a shorter time */
@@ -24,7 +24,7 @@ struct incidents {
 struct incident_scope {
 	const struct model *m;
 	const struct deployment *d;
-	const struct server_logs *logs; /* from which the model was made, or NULL */
+	const struct logged_past *logs; /* from which the model was made, or NULL */
 	int64_t since_ms, now_ms;
 };
 

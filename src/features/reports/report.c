@@ -17,20 +17,25 @@
 
 /* --- foreign words --------------------------------------------------------------------------------- */
 
-void report_text(struct report *r, const char *s)
+void report_escape(struct buf *out, const char *s)
 {
 	for (; *s != '\0'; s++) {
 		if (*s == '<')
-			buf_addstr(r->out, "&lt;");
+			buf_addstr(out, "&lt;");
 		else if (*s == '>')
-			buf_addstr(r->out, "&gt;");
+			buf_addstr(out, "&gt;");
 		else if (*s == '&')
-			buf_addstr(r->out, "&amp;");
+			buf_addstr(out, "&amp;");
 		else if (strchr("\\`*_[]|~#", *s) != NULL)
-			buf_addf(r->out, "\\%c", *s);
+			buf_addf(out, "\\%c", *s);
 		else
-			buf_addch(r->out, *s == '\n' || *s == '\r' ? ' ' : *s);
+			buf_addch(out, *s == '\n' || *s == '\r' ? ' ' : *s);
 	}
+}
+
+void report_text(struct report *r, const char *s)
+{
+	report_escape(r->out, s);
 }
 
 /* No sequence of backticks of theirs may end the block. */
@@ -201,7 +206,7 @@ static int64_t span_begin(const struct report *r)
 			oldest = failover_begin_ms(f);
 	}
 	if (r->o->logs != NULL)
-		server_logs_span(r->o->logs, &oldest, &(int64_t){ 0 });
+		oldest = r->o->logs->first_ms;
 	return r->o->from_ms > oldest ? r->o->from_ms : oldest;
 }
 

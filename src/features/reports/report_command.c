@@ -32,7 +32,7 @@ static uint32_t failover_wanted(struct ui *ui, const struct view_context *c)
 	return failovers_view_selected(v);
 }
 
-void ui_write_report(struct ui *ui, const char *path)
+void report_command(struct ui *ui, const char *path)
 {
 	struct app *app = ui->app;
 	const struct app *shown = ui_shown_app(ui);

@@ -20,9 +20,7 @@ static const char *since(const struct failover_record *f, int64_t at_ms, char ou
 static void said_by(struct report *r, const struct failover_record *f, enum failover_step s)
 {
 	const char *observers = f->kind == KIND_SENTINEL ? "Sentinel" : "node";
-	char place[LOG_PLACE_BYTES] = "";
-	if (r->o->logs != NULL)
-		server_logs_place(r->o->logs, server_logs_evidence(r->o->logs, f)->steps[s], place);
+	const char *place = r->o->logs != NULL ? logged_failover_of(r->o->logs, f)->steps[s] : "";
 	if (f->origin != FAILOVER_OBSERVED) {
 		report_text(r, place[0] != '\0' ? place : failover_is_inferred(f) ? "inferred" : "the server logs");
 		return;
@@ -129,9 +127,8 @@ static void cause(struct report *r, const struct failover_record *f)
 		 f->cause == CAUSE_CRASH ? old_fate_text(failover_old_fate(f)) :
 		 words[f->cause == CAUSE_MANUAL && f->origin == FAILOVER_LOGGED ? CAUSE_REDOUBT : f->cause]);
 	if (r->o->logs != NULL && f->cause != CAUSE_UNKNOWN) {
-		char place[LOG_PLACE_BYTES];
 		buf_addstr(r->out, " (");
-		report_text(r, server_logs_place(r->o->logs, server_logs_evidence(r->o->logs, f)->cause, place));
+		report_text(r, logged_failover_of(r->o->logs, f)->cause);
 		buf_addch(r->out, ')');
 	}
 	if (f->cause == CAUSE_REDOUBT && f->operator_name[0] != '\0') {
@@ -150,9 +147,9 @@ static void cause(struct report *r, const struct failover_record *f)
 }
 
 /* Returns the known votes for the leading Sentinel. `logs` may be NULL. */
-static size_t votes_of(const struct server_logs *logs, const struct failover_record *f)
+static size_t votes_of(const struct logged_past *logs, const struct failover_record *f)
 {
-	size_t votes = 0, peers = logs ? server_logs_evidence(logs, f)->peer_votes : 0;
+	size_t votes = 0, peers = logs ? logged_failover_of(logs, f)->peer_votes : 0;
 
 	for (size_t i = 0; i < f->observer_count; i++)
 		votes += f->observers[i].voted_ms != 0;

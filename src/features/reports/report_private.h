@@ -2,8 +2,6 @@
 #ifndef REPORTS_REPORT_PRIVATE_H
 #define REPORTS_REPORT_PRIVATE_H
 
-#include <jansson.h>
-
 #include "features/reports/incidents.h"
 #include "model/failover/failovers.h"
 #include "analysis/health/health.h"
@@ -17,7 +15,7 @@ struct report {
 	struct buf *out;
 };
 
-/* A server's words as text of a paragraph or of a table's cell: nothing of it is markup. */
+/* report_escape, to r->out. */
 void report_text(struct report *r, const char *s);
 /* The same within a code block. */
 void report_code(struct report *r, const char *s);
@@ -25,7 +23,6 @@ void report_code(struct report *r, const char *s);
 const char *report_time(int64_t wall_ms, char out[16]);
 /* The same, with the date in a report of more than a day. */
 const char *report_moment(const struct report *r, int64_t wall_ms, char out[32]);
-/* Writes the number with all its digits, or "?". out: UNITS_BYTES. */
 int64_t report_wall(const struct report *r, int64_t mono_ms);
 bool report_tells(const struct report *r, const struct failover_record *f);
 
@@ -35,11 +32,8 @@ void report_citations(struct report *r); /* the log line of each fact */
 /* Leaves out the date if it is that of `day_ms`. */
 void report_add_time(const struct report *r, int64_t ms, const int64_t *day_ms, struct buf *out);
 char *report_fact_text(const struct incident_fact *f, char out[static SENTENCE_BYTES]);
-#define REPORT_NOTHING_LOGGED "The recognised lines show no incident. Whether clients were affected is not known."
-void report_incidents(const struct report *r, struct incidents *out);
-void report_incident_text(struct report *r, const struct incidents *all, const struct incident *in, int columns);
-json_t *report_incidents_json(const struct report *r);
-void report_log_caveats(struct report *r);     /* output_logs.c */
+void report_log_caveats(struct report *r);
+
 void report_failovers(struct report *r);       /* report_failovers.c */
 void report_failover(struct report *r, const struct failover_record *f, size_t number);
 void report_topology_now(struct report *r);    /* report_state.c */

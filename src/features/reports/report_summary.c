@@ -4,16 +4,20 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/wrap.h"
+#include "output/output_failovers.h"
 #include "output/output_values.h"
 #include "features/reports/report_page.h"
 
-#define LABEL_COLUMNS 10
-#define DATE_BYTES    10
+#define LABEL_COLUMNS  10
+#define DATE_BYTES     10
+#define TEXT_INCIDENTS 3
+#define NOTHING_LOGGED                                                                             \
+	"The recognised lines show no incident. Whether clients were affected is not known."
 
 static const char *const row_labels[ROW_COUNT] = {"Outage", "Data",   "Cause", "Also",
 						  "Action", "At end", "Notes"};
 
-void report_incidents(const struct report *r, struct incidents *out)
+static void report_incidents(const struct report *r, struct incidents *out)
 {
 	incidents_of(&(struct incident_scope){r->m, r->d, r->o->logs, r->o->from_ms, r->o->now_ms},
 		     out);
@@ -93,8 +97,7 @@ void report_summary(struct report *r, const struct failover_record *only)
 				   "outages, restarts and losses.\n");
 	if (all.total == 0)
 		buf_addf(r->out, "\n%s\n",
-			 r->o->logs ? REPORT_NOTHING_LOGGED
-				    : "No incident was seen in this period.");
+			 r->o->logs ? NOTHING_LOGGED : "No incident was seen in this period.");
 	else if (all.total > 1 && !only)
 		buf_addf(r->out,
 			 "\n%zu incidents, the latest first. Those without outage, failover or "
@@ -145,10 +148,33 @@ void report_citations(struct report *r)
 	incidents_free(&all);
 }
 
+void report_log_caveats(struct report *r)
+{
+	buf_addch(r->out, '\n');
+	report_text(r, r->o->logs->caveats);
+	buf_addch(r->out, '\n');
+}
+
+void report_logs_markdown(const struct model *m, const struct report_options *o, struct buf *out)
+{
+	struct report_options one = *o;
+
+	if (model_deployment_count(m) == 0) {
+		buf_addstr(out, "# Incident report\n\n" NOTHING_LOGGED "\n");
+		report_log_caveats(&(struct report){.m = m, .o = o, .out = out});
+	}
+	one.deployment_id = 0;
+	FOR_EACH_DEPLOYMENT(d, m) {
+		buf_addstr(out, one.deployment_id != 0 ? "\n" : "");
+		one.deployment_id = d->id;
+		report_write(m, &one, out);
+	}
+}
+
 /* --- text ------------------------------------------------------------------------------------- */
 
-void report_incident_text(struct report *r, const struct incidents *all, const struct incident *in,
-			  int columns)
+static void add_incident_text(struct report *r, const struct incidents *all,
+			      const struct incident *in, int columns)
 {
 	size_t logs = r->o->logs->source_count;
 	struct report_page page;
@@ -179,6 +205,26 @@ void report_incident_text(struct report *r, const struct incidents *all, const s
 	report_page_free(&page);
 }
 
+size_t report_logs_text(const struct model *m, const struct report_options *o, int columns,
+			struct buf *out)
+{
+	struct report r = {.m = m, .o = o, .out = out};
+	size_t total = 0;
+
+	for (size_t i = 0; (r.d = model_next_deployment(m, &i));) {
+		struct incidents all;
+
+		report_incidents(&r, &all);
+		for (size_t k = 0; k < all.count && k < TEXT_INCIDENTS; k++)
+			add_incident_text(&r, &all, &all.items[k], columns);
+		total += all.total;
+		incidents_free(&all);
+	}
+	if (total == 0)
+		wrap_add(out, "", 0, NOTHING_LOGGED, columns);
+	return total;
+}
+
 /* --- JSON ------------------------------------------------------------------------------------- */
 
 static json_t *fact_json(const struct report *r, const struct incident_fact *f)
@@ -190,7 +236,7 @@ static json_t *fact_json(const struct report *r, const struct incident_fact *f)
 			 (json_int_t)f->repeats + 1, "evidence", value_text(f->evidence));
 }
 
-json_t *report_incidents_json(const struct report *r)
+static json_t *incidents_json(const struct report *r)
 {
 	static const char *const keys[] = {"outage", "cause", "action", "data", "at_end"};
 	json_t *list = json_array();
@@ -214,5 +260,33 @@ json_t *report_incidents_json(const struct report *r)
 		json_array_append_new(list, one);
 	}
 	incidents_free(&all);
+	return list;
+}
+
+static json_t *failovers_in_period(const struct report *r)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < model_failover_count(r->m); i++) {
+		const struct failover_record *f = model_failover_at(r->m, i);
+		const struct logged_failover *lines = logged_failover_of(r->o->logs, f);
+
+		if (report_tells(r, f))
+			json_array_append_new(
+			    list, failover_json(r->m, f, r->o->now_ms, lines->cause, lines->steps));
+	}
+	return list;
+}
+
+json_t *report_logs_json(const struct model *m, const struct report_options *o)
+{
+	struct report r = {.m = m, .o = o, .from_ms = o->from_ms};
+	json_t *list = json_array();
+
+	for (size_t i = 0; (r.d = model_next_deployment(m, &i));)
+		json_array_append_new(
+		    list, json_pack("{so ss so so}", "name", value_string(r.d->name), "kind",
+				    deployment_kind_name(r.d->kind), "incidents",
+				    incidents_json(&r), "failovers", failovers_in_period(&r)));
 	return list;
 }

@@ -54,7 +54,8 @@ static struct node *node_at(struct log_replay *r, const char *text, const char *
 	r->nodes[n->id] = (struct logged_node){
 	    .id = n->id,
 	    .deployment_id = n->deployment_id,
-	    .name = server_logs_short_name(r->logs, endpoint_format(&addr, formatted)),
+	    .name = logged_short_name(r->logs->strings, r->logs->sources[0].name,
+				      r->logs->directory_len, endpoint_format(&addr, formatted)),
 	    .is_unnamed = endpoint_is_unix(&addr)};
 	return n;
 }

@@ -4,47 +4,45 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/pool.h"
 #include "base/units.h"
 #include "base/wrap.h"
 #include "output/output.h"
-#include "output/output_failovers.h"
 #include "output/output_values.h"
-#include "features/reports/report_private.h"
 
-#define TEXT_INCIDENTS 3
-#define TEXT_FILES     3
+#define TEXT_FILES 3
 
-static void report_sources(struct report *r, const struct server_logs *logs)
+static void report_sources(struct buf *out, const struct server_logs *logs)
 {
-	buf_addstr(r->out, "\n### Logs\n\n| File | Lines | Recognised | Unknown, not shown |\n"
-			   "| --- | ---: | ---: | ---: |\n");
+	buf_addstr(out, "\n### Logs\n\n| File | Lines | Recognised | Unknown, not shown |\n"
+			"| --- | ---: | ---: | ---: |\n");
 	for (size_t i = 0; i < logs->source_count; i++) {
 		const struct log_source *s = &logs->sources[i];
 
-		buf_addstr(r->out, "| ");
-		report_text(r, s->name);
-		buf_addf(r->out, " | %llu | %llu | %llu |\n", (unsigned long long)s->lines,
+		buf_addstr(out, "| ");
+		report_escape(out, s->name);
+		buf_addf(out, " | %llu | %llu | %llu |\n", (unsigned long long)s->lines,
 			 (unsigned long long)s->recognised,
 			 (unsigned long long)(s->lines - s->recognised));
 	}
 }
 
-static void report_server(struct report *r, const struct log_writer *server)
+static void report_server(struct buf *out, const struct log_writer *server)
 {
 	char shift[UNITS_BYTES];
 
-	buf_addstr(r->out, "| ");
-	report_text(r, server->name);
-	buf_addf(r->out, " | %s | ", server->is_sentinel ? "Sentinel" : "data node");
-	report_text(r, server->addr ? server->addr : "not in the logs");
-	buf_addf(r->out, " | %s",
+	buf_addstr(out, "| ");
+	report_escape(out, server->name);
+	buf_addf(out, " | %s | ", server->is_sentinel ? "Sentinel" : "data node");
+	report_escape(out, server->addr ? server->addr : "not in the logs");
+	buf_addf(out, " | %s",
 		 server->is_aligned     ? "aligned"
 		 : server->has_conflict ? "**could not be aligned**"
 					: "as logged: no shared event");
 	if (server->shift_ms != 0)
-		buf_addf(r->out, ", moved by %c%s", server->shift_ms < 0 ? '-' : '+',
+		buf_addf(out, ", moved by %c%s", server->shift_ms < 0 ? '-' : '+',
 			 units_duration(llabs(server->shift_ms), shift));
-	buf_addstr(r->out, " |\n");
+	buf_addstr(out, " |\n");
 }
 
 /* After a crash, the log of a container begins with its start. Names the latest such server. */
@@ -108,49 +106,60 @@ static void add_caveats(const struct model *m, const struct server_logs *logs, s
 		buf_addf(out, " Only the last %d failover attempts are listed.", FAILOVERS_MAX);
 }
 
-void report_log_caveats(struct report *r)
+static const char *place_of(const struct server_logs *logs, const struct log_entry *e)
 {
-	struct buf text = BUF_INIT;
+	char place[LOG_PLACE_BYTES];
 
-	add_caveats(r->m, r->o->logs, SIZE_MAX, &text);
-	buf_addch(r->out, '\n');
-	report_text(r, text.data);
-	buf_addch(r->out, '\n');
-	buf_free(&text);
+	return pool_take(logs->strings, server_logs_place(logs, e, place));
 }
 
-static struct report_options options_of(const struct server_logs *logs)
+static void cite_failover(const struct server_logs *logs, const struct log_evidence *lines,
+			  struct logged_failover *out)
 {
-	int64_t first_ms, end_ms;
+	for (int s = 0; s < STEP_COUNT; s++)
+		out->steps[s] = place_of(logs, lines->steps[s]);
+	out->cause = place_of(logs, lines->cause);
+	out->cause_ms = lines->cause ? lines->cause->at_ms : 0;
+	out->was_master = lines->was_master;
+	out->is_known_by_switch = lines->steps[STEP_ROLE_MASTER] == lines->steps[STEP_SWITCHED];
+	out->peer_votes = lines->peer_votes;
+}
 
-	if (!server_logs_span(logs, &first_ms, &end_ms))
+/* Fills `past`, to which the result refers. Its strings belong to `logs`. */
+static struct report_options options_of(const struct model *m, const struct server_logs *logs,
+					struct logged_past *past)
+{
+	struct buf caveats = BUF_INIT;
+	int64_t end_ms;
+
+	add_caveats(m, logs, SIZE_MAX, &caveats);
+	*past =
+	    (struct logged_past){.facts = &logs->facts,
+				 .source_count = logs->source_count,
+				 .directory = logs->source_count > 0 ? logs->sources[0].name : "",
+				 .directory_len = logs->directory_len,
+				 .strings = logs->strings,
+				 .caveats = pool_take(logs->strings, caveats.data)};
+	buf_free(&caveats);
+	for (size_t i = 0; i < FAILOVERS_MAX; i++)
+		cite_failover(logs, &logs->evidence[i], &past->failovers[i]);
+	if (!server_logs_span(logs, &past->first_ms, &end_ms))
 		end_ms = logs->since_ms;
 	return (struct report_options){.from_ms = logs->since_ms,
 				       .now_ms = end_ms,
 				       .wall_ms = end_ms,
 				       .version = PACKAGE_VERSION,
-				       .logs = logs};
+				       .logs = past};
 }
 
 void output_logs_text(const struct model *m, const struct server_logs *logs, int columns,
 		      struct buf *out)
 {
-	const struct report_options o = options_of(logs);
-	struct report r = {.m = m, .o = &o, .out = out};
+	struct logged_past past;
+	const struct report_options o = options_of(m, logs, &past);
+	size_t total = report_logs_text(m, &o, columns, out);
 	struct buf notes = BUF_INIT;
-	size_t total = 0;
 
-	for (size_t i = 0; (r.d = model_next_deployment(m, &i));) {
-		struct incidents all;
-
-		report_incidents(&r, &all);
-		for (size_t k = 0; k < all.count && k < TEXT_INCIDENTS; k++)
-			report_incident_text(&r, &all, &all.items[k], columns);
-		total += all.total;
-		incidents_free(&all);
-	}
-	if (total == 0)
-		wrap_add(out, "", 0, REPORT_NOTHING_LOGGED, columns);
 	add_caveats(m, logs, TEXT_FILES, &notes);
 	buf_addstr(&notes,
 		   total > 1 ? " --since and --until (local time) select an incident." : "");
@@ -161,25 +170,17 @@ void output_logs_text(const struct model *m, const struct server_logs *logs, int
 
 void output_logs_report(const struct model *m, const struct server_logs *logs, struct buf *out)
 {
-	struct report_options o = options_of(logs);
-	struct report r = {.m = m, .o = &o, .out = out};
+	struct logged_past past;
+	const struct report_options o = options_of(m, logs, &past);
 
-	if (model_deployment_count(m) == 0) {
-		buf_addstr(out, "# Incident report\n\n" REPORT_NOTHING_LOGGED "\n");
-		report_log_caveats(&r);
-	}
-	FOR_EACH_DEPLOYMENT(d, m) {
-		buf_addstr(out, o.deployment_id != 0 ? "\n" : "");
-		o.deployment_id = d->id;
-		report_write(m, &o, out);
-	}
-	report_sources(&r, logs);
+	report_logs_markdown(m, &o, out);
+	report_sources(out, logs);
 	if (logs->count > 0)
 		buf_addstr(out,
 			   "\n| Server | Kind | Address | Clock |\n| --- | --- | --- | --- |\n");
 	for (size_t i = 0; i < logs->writer_count; i++)
 		if (server_logs_is_server(logs, i))
-			report_server(&r, &logs->writers[i]);
+			report_server(out, &logs->writers[i]);
 }
 
 static json_t *sources_json(const struct server_logs *logs)
@@ -213,37 +214,6 @@ static json_t *servers_json(const struct server_logs *logs)
 	return list;
 }
 
-static json_t *failovers_in_period(const struct report *r)
-{
-	json_t *list = failovers_json(r->m, r->d, r->o->now_ms, r->o->logs);
-	size_t kept = 0;
-
-	for (size_t i = 0; i < model_failover_count(r->m); i++) {
-		const struct failover_record *f = model_failover_at(r->m, i);
-
-		if (report_tells(r, f))
-			kept++;
-		else if (f->deployment_id == r->d->id && !failover_lost_race(r->m, f))
-			json_array_remove(list, kept);
-	}
-	return list;
-}
-
-static json_t *deployments_json(const struct model *m, const struct server_logs *logs)
-{
-	const struct report_options o = options_of(logs);
-	struct report r = {.m = m, .o = &o, .from_ms = o.from_ms};
-	json_t *list = json_array();
-
-	for (size_t i = 0; (r.d = model_next_deployment(m, &i));)
-		json_array_append_new(list,
-				      json_pack("{so ss so so}", "name", value_string(r.d->name),
-						"kind", deployment_kind_name(r.d->kind),
-						"incidents", report_incidents_json(&r), "failovers",
-						failovers_in_period(&r)));
-	return list;
-}
-
 static void add_member(const char *name, json_t *value, struct buf *out)
 {
 	buf_addf(out, "\"%s\": ", name);
@@ -254,6 +224,8 @@ static void add_member(const char *name, json_t *value, struct buf *out)
 /* The events are written one by one, because a tree of all would need too much memory. */
 void output_logs_json(const struct model *m, const struct server_logs *logs, struct buf *out)
 {
+	struct logged_past past;
+	const struct report_options o = options_of(m, logs, &past);
 	json_t *skipped = json_array();
 
 	for (size_t i = 0; i < logs->skipped.count; i++)
@@ -264,7 +236,7 @@ void output_logs_json(const struct model *m, const struct server_logs *logs, str
 	add_member("servers", servers_json(logs), out);
 	add_member("time_zone_assumed", json_boolean(!logs->has_zone), out);
 	add_member("dropped_lines", json_integer((json_int_t)logs->dropped), out);
-	add_member("deployments", deployments_json(m, logs), out);
+	add_member("deployments", report_logs_json(m, &o), out);
 	buf_addstr(out, "\"events\": [\n");
 	for (size_t i = 0, count = 0; i < event_log_count(model_events(m)); i++) {
 		if (event_log_at(model_events(m), i)->last_ms < logs->since_ms)

@@ -22,5 +22,5 @@ libfeatures_a_SOURCES += \
 	src/features/server_logs/log_time.c src/features/server_logs/log_time.h \
 	src/features/server_logs/log_warnings.h \
 	src/features/server_logs/log_writers.c \
-	src/features/server_logs/run_explain.c src/features/server_logs/run_explain.h \
+	src/features/server_logs/run_explain.c \
 	src/features/server_logs/server_logs.c src/features/server_logs/server_logs.h

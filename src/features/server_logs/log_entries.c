@@ -318,18 +318,6 @@ const char *server_logs_place(const struct server_logs *logs, const struct log_e
 	return out;
 }
 
-const char *server_logs_short_name(const struct server_logs *logs, const char *name)
-{
-	char id[sizeof("node 01234567")];
-
-	text_format(id, sizeof(id), "node %.8s", name);
-	if (strspn(name, "0123456789abcdef") == ID_BYTES - 1)
-		return pool_take(logs->strings, id);
-	if (strncmp(name, logs->sources[0].name, logs->directory_len) == 0)
-		name += logs->directory_len;
-	return pool_take(logs->strings, name);
-}
-
 bool log_is_manual(const struct log_entry *e)
 {
 	return (e->kind == LOG_PROMOTED || e->kind == LOG_REPLICAOF) && e->number == 0;
@@ -390,10 +378,4 @@ size_t server_logs_unaligned(const struct server_logs *logs)
 		count += server_logs_is_server(logs, i) && !logs->writers[i].is_aligned &&
 			 logs->writers[i].has_conflict;
 	return count;
-}
-
-const struct log_evidence *server_logs_evidence(const struct server_logs *logs,
-						const struct failover_record *f)
-{
-	return &logs->evidence[f->id % FAILOVERS_MAX];
 }

@@ -2,8 +2,8 @@
  * The recognised lines of server logs, as values. No text of a line is kept, because logs can
  * contain passwords.
  *
- * features/server_logs/log_reader.h adds the entries. server_logs_resolve then determines which server wrote
- * each entry, aligns the servers' clocks, and finds their addresses. features/server_logs/apply_logs.h turns the
+ * log_reader.h adds the entries. server_logs_resolve then determines which server wrote
+ * each entry, aligns the servers' clocks, and finds their addresses. apply_logs.h turns the
  * result into ordinary events and failover records.
  */
 #ifndef SERVER_LOGS_LOG_ENTRIES_H
@@ -12,7 +12,7 @@
 #include "base/argv.h"
 #include "base/buf.h"
 #include "model/failover/failovers.h"
-#include "features/reports/incident_facts.h"
+#include "features/reports/reports.h"
 #include "features/server_logs/log_warnings.h"
 
 #define LOG_ENTRIES_MAX 50000 /* when it is reached, older entries are dropped */
@@ -180,8 +180,6 @@ void server_logs_add_member(struct server_logs *logs, const char *addr);
 /* Call once, after the last entry was added. Sorts the entries by time. */
 void server_logs_resolve(struct server_logs *logs);
 
-const struct log_evidence *server_logs_evidence(const struct server_logs *logs,
-						const struct failover_record *f);
 /* The times of the first and last line in the period to report. False if there are none. */
 bool server_logs_span(const struct server_logs *logs, int64_t *first_ms, int64_t *last_ms);
 /* Returns the number of servers whose clock seems to differ, but could not be aligned. */
@@ -190,8 +188,6 @@ bool server_logs_is_server(const struct server_logs *logs, size_t writer);
 /* Writes "FILE:LINE", or "" if the entry is NULL. */
 const char *server_logs_place(const struct server_logs *logs, const struct log_entry *entry,
 			      char out[static LOG_PLACE_BYTES]);
-/* Shortens the name of a server without an address: a cluster node id, or the path of its log. */
-const char *server_logs_short_name(const struct server_logs *logs, const char *name);
 /* True for a role change that no Sentinel sent. */
 bool log_is_manual(const struct log_entry *e);
 /* True for an error that keeps a server from starting. */

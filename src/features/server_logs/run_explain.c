@@ -1,4 +1,5 @@
-#include "features/server_logs/run_explain.h"
+/* --explain: reads the logs that are named, and prints their report. */
+#include "features/server_logs/server_logs.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -1,3 +1,4 @@
+/* Fills the dashboard's past from --server-logs, and from each deployment's log-command. */
 #include "features/server_logs/server_logs.h"
 
 #include <stdlib.h>

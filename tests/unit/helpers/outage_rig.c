@@ -7,7 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "features/server_logs/run_explain.h"
+#include "features/server_logs/server_logs.h"
 #include "app/cli/run_lost_writes.h"
 #include "app/switchover/guard.h"
 #include "base/clock.h"

@@ -180,7 +180,7 @@ static void causes_and_outcomes(void **state)
 		assert_string_equal(f->new_master, cases[i].new_master);
 		assert_int_equal(failover_old_fate(f), cases[i].fate);
 		assert_int_equal(f->abort_cause, cases[i].abort);
-		assert_non_null(server_logs_evidence(r.logs, f)->cause);
+		assert_non_null(r.logs->evidence[f->id % FAILOVERS_MAX].cause);
 		/* A hung master reads its messages late, which is no clock skew. */
 		for (size_t k = 0; k < r.logs->writer_count; k++)
 			assert_int_equal(r.logs->writers[k].shift_ms, 0);
