@@ -6,7 +6,7 @@
 #include "fuzz.h"
 #include "features/server_logs/apply_logs.h"
 #include "features/server_logs/log_reader.h"
-#include "features/server_logs/explain_output.h"
+#include "features/server_logs/explain.h"
 
 #define NOW_MS INT64_C(1800000000000)
 

@@ -33,8 +33,5 @@ void incidents_free(struct incidents *all);
 
 /* Adds the facts of the logs, or of the observed events, and those of the failover records. */
 void incident_facts_collect(const struct incident_scope *s, struct incident_facts *out);
-/* The part of that which is about observed outages, also possible ones, and about lost servers. */
-void incident_facts_add_outages(const struct incident_scope *s, const struct server_faults *faults,
-				struct incident_facts *out);
 
 #endif

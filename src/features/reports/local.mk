@@ -1,6 +1,5 @@
 libfeatures_a_SOURCES += \
 	src/features/reports/incident_facts.c src/features/reports/incident_facts.h \
-	src/features/reports/incident_outages.c \
 	src/features/reports/incident_sources.c \
 	src/features/reports/incidents.c src/features/reports/incidents.h \
 	src/features/reports/report.c \

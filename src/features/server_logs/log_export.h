@@ -3,11 +3,16 @@
 #ifndef SERVER_LOGS_LOG_EXPORT_H
 #define SERVER_LOGS_LOG_EXPORT_H
 
-#include "features/server_logs/log_record.h"
+#include <stdbool.h>
+#include <stddef.h>
 
 #define LOG_RECORD_MAX 262144 /* bytes */
 
 struct log_export;
+
+/* `server` has the words that identify the writer, its name first; it can be empty. The callback
+ * may change the line. */
+typedef void log_line_fn(char *line, size_t len, const char *server, void *owner);
 
 struct log_export *log_export_new(log_line_fn *on_line, void *owner);
 /* A log_part_fn. */

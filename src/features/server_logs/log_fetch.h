@@ -1,11 +1,18 @@
-/* Reads log files and the output of commands in a background thread, and makes a model of them. */
+/* Reads log files and the output of log-command in a background thread, and makes a model of them. */
 #ifndef SERVER_LOGS_LOG_FETCH_H
 #define SERVER_LOGS_LOG_FETCH_H
 
 #include <ev.h>
 
 #include "base/argv.h"
+#include "base/endpoint.h"
 #include "features/server_logs/log_entries.h"
+
+/* log-command is a program with arguments, in which {host}, {port} and {name} stand for a server.
+ * No shell runs it here, but ssh passes its arguments to one. Returns false if a value is needed
+ * that a shell could interpret, or a program take as an option. */
+bool log_command_expand(const char *command, const struct endpoint *addr, const char *name,
+			struct argv_list *out);
 
 #define LOG_COMMANDS_MAX 256
 

@@ -10,7 +10,6 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "features/server_logs/log_command.h"
 #include "features/server_logs/import_logs.h"
 #include "model/inventory/node_labels.h"
 

@@ -9,7 +9,7 @@
 #include "features/server_logs/apply_logs.h"
 #include "features/server_logs/log_export.h"
 #include "features/server_logs/log_reader.h"
-#include "features/server_logs/explain_output.h"
+#include "features/server_logs/explain.h"
 #include "tests/unit/helpers/observe.h"
 
 #define START_MS   INT64_C(1759244400000) /* 30 Sep 2025, 15:00 */

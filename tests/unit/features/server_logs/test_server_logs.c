@@ -8,12 +8,12 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/text.h"
-#include "features/server_logs/log_command.h"
+#include "features/server_logs/log_fetch.h"
 #include "features/server_logs/apply_logs.h"
 #include "features/server_logs/log_bytes.h"
 #include "features/server_logs/log_line.h"
 #include "features/server_logs/log_reader.h"
-#include "features/server_logs/explain_output.h"
+#include "features/server_logs/explain.h"
 #include "tests/unit/helpers/observe.h"
 
 #define NOW_MS INT64_C(1800000000000)

@@ -1,6 +1,6 @@
 /* The output of --explain. `m` is the model that was made from the logs. */
-#ifndef SERVER_LOGS_EXPLAIN_OUTPUT_H
-#define SERVER_LOGS_EXPLAIN_OUTPUT_H
+#ifndef SERVER_LOGS_EXPLAIN_H
+#define SERVER_LOGS_EXPLAIN_H
 
 #include "base/buf.h"
 #include "features/server_logs/log_entries.h"
