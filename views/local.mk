@@ -36,9 +36,6 @@ libviews_a_SOURCES += \
 	views/dialogs/sheet_sections.c views/dialogs/sheet_sections.h
 
 libviews_a_SOURCES += \
-	views/doctor/doctor.c views/doctor/doctor.h
-
-libviews_a_SOURCES += \
 	views/events/event_rows.c views/events/event_rows.h \
 	views/events/events.c \
 	views/events/unseen_events.c views/events/unseen_events.h

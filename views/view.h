@@ -4,7 +4,7 @@
 
 #include "analysis/action/action_target.h"
 #include "base/arena.h"
-#include "analysis/doctor/doctor_summary.h"
+#include "features/doctor/doctor_summary.h"
 #include "analysis/status_line/headline.h"
 #include "model/model.h"
 #include "tui/graph.h"

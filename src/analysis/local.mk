@@ -30,25 +30,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/copies/compare.c \
 	src/analysis/copies/copies.c src/analysis/copies/copies.h \
 	src/analysis/copies/copy_text.c src/analysis/copies/copy_text.h \
-	src/analysis/copies/overwrite.c src/analysis/copies/overwrite.h \
-	src/analysis/doctor/doctor.c src/analysis/doctor/doctor.h \
-	src/analysis/doctor/doctor_private.h \
-	src/analysis/doctor/doctor_summary.c src/analysis/doctor/doctor_summary.h \
-	src/analysis/doctor/locations.c \
-	src/analysis/doctor/rules_access.c \
-	src/analysis/doctor/rules_cluster.c \
-	src/analysis/doctor/rules_counters.c \
-	src/analysis/doctor/rules_drift.c \
-	src/analysis/doctor/rules_host.c \
-	src/analysis/doctor/rules_load.c \
-	src/analysis/doctor/rules_memory.c \
-	src/analysis/doctor/rules_node.c \
-	src/analysis/doctor/rules_replication.c \
-	src/analysis/doctor/rules_sentinel.c \
-	src/analysis/doctor/rules_successor.c \
-	src/analysis/doctor/rules_tls.c \
-	src/analysis/doctor/rules_watching.c \
-	src/analysis/doctor/rules_zone.c
+	src/analysis/copies/overwrite.c src/analysis/copies/overwrite.h
 
 libanalysis_a_SOURCES += \
 	src/analysis/drift/acl_differences.c \

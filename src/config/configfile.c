@@ -13,7 +13,7 @@
 #include "base/text.h"
 #include "base/textfile.h"
 #include "config/configvalue.h"
-#include "analysis/doctor/doctor.h"
+#include "features/doctor/findings.h"
 #include "views/nodes/nodes_columns.h"
 #include "analysis/alert/fault.h"
 

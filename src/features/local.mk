@@ -5,3 +5,4 @@ libfeatures_a_SOURCES =
 include src/features/memkeys/local.mk
 include src/features/reports/local.mk
 include src/features/server_logs/local.mk
+include src/features/doctor/local.mk

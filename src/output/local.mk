@@ -12,7 +12,6 @@ liboutput_a_SOURCES = \
 	src/output/output_domains.c src/output/output_domains.h \
 	src/output/output_endpoints.c src/output/output_endpoints.h \
 	src/output/output_failovers.c src/output/output_failovers.h \
-	src/output/output_findings.c src/output/output_findings.h \
 	src/output/output_gate.c src/output/output_gate.h \
 	src/output/output_info.h \
 	src/output/output_json.c \

@@ -8,7 +8,7 @@
 
 #include "analysis/alert/ack.h"
 #include "base/mem.h"
-#include "analysis/doctor/doctor.h"
+#include "features/doctor/findings.h"
 #include "model/failover/failovers.h"
 #include "model/logins.h"
 #include "analysis/failover/forecast.h"

@@ -4,7 +4,7 @@
 #include "base/clock.h"
 #include "output/output.h"
 #include "output/output_alerts.h"
-#include "output/output_findings.h"
+#include "features/doctor/findings_output.h"
 #include "output/output_plan.h"
 #include "output/snapshot_private.h"
 

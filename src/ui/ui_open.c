@@ -4,7 +4,7 @@
 
 #include "ui/ui_private.h"
 #include "ui/ui_step.h"
-#include "views/doctor/doctor.h"
+#include "features/doctor/doctor.h"
 
 void ui_push_location(struct ui *ui)
 {

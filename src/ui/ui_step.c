@@ -20,7 +20,7 @@
 #include "output/step_line.h"
 #include "ui/ui_private.h"
 #include "ui/ui_remedies.h"
-#include "views/doctor/doctor.h"
+#include "features/doctor/doctor.h"
 #include "views/load/load.h"
 
 static void open_dialog(struct ui *ui, const struct advice_query *q)

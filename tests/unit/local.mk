@@ -70,10 +70,10 @@ UNIT_TESTS += \
 	tests/unit/model/copies/test_copy_record \
 	tests/unit/analysis/copies/test_enumerated \
 	tests/unit/analysis/copies/test_outage_rules \
-	tests/unit/analysis/doctor/test_doctor \
-	tests/unit/analysis/doctor/test_doctor_ahead \
-	tests/unit/analysis/doctor/test_doctor_settings \
-	tests/unit/analysis/doctor/test_doctor_summary \
+	tests/unit/features/doctor/test_doctor \
+	tests/unit/features/doctor/test_doctor_ahead \
+	tests/unit/features/doctor/test_doctor_settings \
+	tests/unit/features/doctor/test_doctor_summary \
 	tests/unit/analysis/facts/test_server_facts \
 	tests/unit/analysis/health/test_hidden_faults \
 	tests/unit/analysis/endpoint/test_endpoints \

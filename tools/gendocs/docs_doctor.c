@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-#include "analysis/doctor/doctor.h"
+#include "features/doctor/findings.h"
 
 static const char intro[] =
-    "<!-- Made by `make docs` from the rules in src/analysis/doctor: change them, not this file. "
+    "<!-- Made by `make docs` from the rules in src/features/doctor: change them, not this file. "
     "-->\n"
     "# Doctor checks\n\n"
     "The doctor finds risks before they cause an outage. Findings appear on screen `8`,\n"

@@ -6,7 +6,7 @@
 #define REMEDY_LEADS_H
 
 #include "analysis/action/action_target.h"
-#include "analysis/doctor/doctor.h"
+#include "features/doctor/findings.h"
 #include "analysis/facts/server_facts.h"
 #include "analysis/plan/plan.h"
 #include "analysis/remedy/remedy.h"

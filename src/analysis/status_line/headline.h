@@ -6,7 +6,7 @@
 #ifndef STATUS_LINE_HEADLINE_H
 #define STATUS_LINE_HEADLINE_H
 
-#include "analysis/doctor/doctor.h"
+#include "features/doctor/findings.h"
 #include "analysis/health/advice_check.h"
 #include "analysis/health/health.h"
 #include "analysis/health/problem_format.h"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # What the doctor finds, for a live test that sourced lib.sh: of the deployment at ONE, or of the configured one where that is
 # empty, looked at with OPTIONS.
-# tests/unit/analysis/doctor/test_doctor.c wants each rule's id behind `rule`, `found` or `names` in one of these tests, or as "ID is found".
+# tests/unit/features/doctor/test_doctor.c wants each rule's id behind `rule`, `found` or `names` in one of these tests, or as "ID is found".
 
 OPTIONS=()
 

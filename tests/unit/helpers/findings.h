@@ -2,7 +2,7 @@
 #ifndef TESTS_FINDINGS_H
 #define TESTS_FINDINGS_H
 
-#include "analysis/doctor/doctor.h"
+#include "features/doctor/findings.h"
 #include "observe.h"
 
 static inline struct findings *run_doctor(const struct world *w, const char *muted)

@@ -5,7 +5,7 @@
 #include "analysis/health/health.h"
 #include "io/redis/acl_rules.h"
 #include "model/node_settings.h"
-#include "output/output_findings.h"
+#include "features/doctor/findings_output.h"
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/findings.h"
 

@@ -1,7 +1,7 @@
 /* The header with its alert line, and the footer. */
 #include "config.h"
 
-#include "analysis/doctor/doctor_summary.h"
+#include "features/doctor/doctor_summary.h"
 #include "base/text.h"
 #include "tests/unit/helpers/worlds.h"
 

@@ -1,7 +1,7 @@
 /* The Doctor screen: findings by severity, then the impact of losing each zone and host. Below them
  * are the explanation and advice for the selected row. */
 #include "views/labelled_lines.h"
-#include "views/doctor/doctor.h"
+#include "features/doctor/doctor.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -11,7 +11,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "analysis/doctor/doctor.h"
+#include "features/doctor/findings.h"
 #include "analysis/drift/differences.h"
 #include "analysis/maintenance/fault_domains.h"
 #include "tui/table.h"

@@ -1,6 +1,6 @@
 /* Outputs the doctor's findings as JSON and as text. */
-#ifndef OUTPUT_OUTPUT_FINDINGS_H
-#define OUTPUT_OUTPUT_FINDINGS_H
+#ifndef DOCTOR_FINDINGS_OUTPUT_H
+#define DOCTOR_FINDINGS_OUTPUT_H
 
 #include <jansson.h>
 

@@ -1,5 +1,5 @@
 /* Rules on what clients would have after a failover, and after a restart that follows it. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include <string.h>
 

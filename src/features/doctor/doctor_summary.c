@@ -1,4 +1,4 @@
-#include "analysis/doctor/doctor_summary.h"
+#include "features/doctor/doctor_summary.h"
 
 #include <stdlib.h>
 

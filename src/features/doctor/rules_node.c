@@ -1,5 +1,5 @@
 /* Rules on a single server: memory, clients, saving. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include <inttypes.h>
 #include <string.h>

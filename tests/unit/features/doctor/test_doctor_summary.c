@@ -1,7 +1,7 @@
 /* The order of the doctor's findings, their number, and the risk for the status line. */
 #include "config.h"
 
-#include "analysis/doctor/doctor_summary.h"
+#include "features/doctor/doctor_summary.h"
 #include "tests/unit/helpers/findings.h"
 #include "tests/unit/helpers/told.h"
 

@@ -1,11 +1,11 @@
-#include "output/output_findings.h"
+#include "features/doctor/findings_output.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "analysis/doctor/doctor.h"
+#include "features/doctor/findings.h"
 #include "analysis/drift/differences.h"
 #include "output/output_values.h"
 

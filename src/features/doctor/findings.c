@@ -1,4 +1,4 @@
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include <stdlib.h>
 #include <string.h>

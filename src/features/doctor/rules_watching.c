@@ -1,5 +1,5 @@
 /* Rules on the effects of redoubt itself. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include <string.h>
 

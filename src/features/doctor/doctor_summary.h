@@ -5,7 +5,7 @@
 #ifndef DOCTOR_DOCTOR_SUMMARY_H
 #define DOCTOR_DOCTOR_SUMMARY_H
 
-#include "analysis/doctor/doctor.h"
+#include "features/doctor/findings.h"
 
 /* All zeroes is an empty summary. */
 struct doctor_summary {

@@ -1,5 +1,5 @@
 /* The rule on configuration drift between a master and its replicas. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include <string.h>
 

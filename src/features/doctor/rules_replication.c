@@ -1,5 +1,5 @@
 /* Rules on replication: replica lag, and the cost of a broken link. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include <inttypes.h>
 #include <math.h>

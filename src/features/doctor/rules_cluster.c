@@ -1,5 +1,5 @@
 /* Rules on clusters: slot distribution, load, and masters without replicas. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include "base/text.h"
 #include "base/units.h"

@@ -1,7 +1,7 @@
 /*
  * Rules on master stalls: whether they can trigger a failover, and whether their causes are logged.
  */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include <inttypes.h>
 

@@ -1,5 +1,5 @@
 /* Rules on what fails together with a zone. They are skipped if all nodes share one host. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /*
  * Rules on expiring TLS certificates. check_refusals.c reports those that clients already reject.
  */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include "base/text.h"
 #include "base/units.h"

@@ -1,5 +1,5 @@
 /* Rules on Sentinels: their number, their settings, and whether they can promote a replica. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include <inttypes.h>
 

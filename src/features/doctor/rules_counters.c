@@ -1,5 +1,5 @@
 /* Rules on earlier stalls and broken links, from the counters of newer servers. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include "base/text.h"
 #include "base/units.h"

@@ -1,5 +1,5 @@
 /* Rules on nodes that share a host, and would therefore fail together. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include "base/text.h"
 #include "model/inventory/node_labels.h"

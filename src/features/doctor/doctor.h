@@ -1,6 +1,6 @@
 /* What the controller needs of the Doctor screen. */
-#ifndef VIEWS_DOCTOR_DOCTOR_H
-#define VIEWS_DOCTOR_DOCTOR_H
+#ifndef DOCTOR_DOCTOR_H
+#define DOCTOR_DOCTOR_H
 
 struct finding;
 struct view;

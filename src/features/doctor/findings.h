@@ -6,8 +6,8 @@
  *
  * A finding never affects health: the deployment may be healthy now.
  */
-#ifndef DOCTOR_DOCTOR_H
-#define DOCTOR_DOCTOR_H
+#ifndef DOCTOR_FINDINGS_H
+#define DOCTOR_FINDINGS_H
 
 #include "analysis/plan/precondition.h"
 #include "model/model.h"

@@ -1,5 +1,5 @@
 /* Rules on memory: eviction policies that do not suit the workload, and wasted memory. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* Rules on authentication. They use the servers' error counters, and never read a password. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include "base/text.h"
 #include "model/replication/full_resync.h"

@@ -1,5 +1,5 @@
 /* Finds nodes that share a location. Used by the rules on hosts and on zones. */
-#include "analysis/doctor/doctor_private.h"
+#include "features/doctor/rules.h"
 
 #include <stdlib.h>
 #include <strings.h>

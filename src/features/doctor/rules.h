@@ -1,8 +1,8 @@
 /* Internal interface between the doctor and its rule files. */
-#ifndef DOCTOR_DOCTOR_PRIVATE_H
-#define DOCTOR_DOCTOR_PRIVATE_H
+#ifndef DOCTOR_RULES_H
+#define DOCTOR_RULES_H
 
-#include "analysis/doctor/doctor.h"
+#include "features/doctor/findings.h"
 #include "analysis/reach/hosts.h"
 
 struct doctor_ctx {
