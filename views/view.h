@@ -4,7 +4,6 @@
 
 #include "analysis/action/action_target.h"
 #include "base/arena.h"
-#include "features/doctor/doctor_summary.h"
 #include "analysis/status_line/headline.h"
 #include "model/model.h"
 #include "tui/graph.h"
@@ -51,6 +50,13 @@ struct typed_command {
 };
 
 /* What the views may look at; filled by the app before each rebuild. */
+/* What every screen shows of the risks that have done no harm yet. */
+struct risk_summary {
+	size_t warnings; /* including critical ones */
+	bool has_critical;
+	const struct headline_risk *news; /* or NULL */
+};
+
 struct view_context {
 	const struct model *model;
 	int64_t now_ms, wall_ms;   /* now_ms stands still while the screen is frozen */
@@ -85,7 +91,7 @@ struct view_context {
 	bool (*typed_command_at)(size_t index, struct typed_command *out); /* false behind the last; or NULL */
 	struct shown_status *status; /* NULL: the status line keeps nothing between frames */
 	struct judged *judged;     /* NULL: each judges for itself */
-	const struct doctor_summary *doctor; /* of the live deployment; or NULL */
+	const struct risk_summary *risks; /* of the live deployment; or NULL */
 	const struct endpoint *pending_demotion; /* the old master that redoubt will demote; or NULL */
 	enum graph_style graph;    /* of [ui] */
 	enum graph_span span;
@@ -128,6 +134,7 @@ struct view_ops {
 	/* Commands for which its act does something of its own, moving apart; the most useful first,
 	 * ends with CMD_NONE. Hints in the footer come from it. NULL: none. */
 	const enum command *takes;
+	const char *enter_hint; /* for the footer; NULL: the label of the key */
 	enum command first_hints[3]; /* the footer keeps these however narrow it is */
 	/* For `:sort` and `:columns`: names of its columns, NULL at the end; and to sort by one (again:
 	 * the other way round), or to show a list "a,b,c" of them. False: it has no such column. */
@@ -186,7 +193,7 @@ bool view_select(struct view *v, const struct view_context *c, const struct sele
 /* The stock handling of the moving commands on v->list. */
 unsigned view_list_act(struct view *v, enum command cmd);
 
-extern const struct view_ops agreement_view, doctor_view, map_view, topology_view, replication_view, slots_view, events_view,
+extern const struct view_ops agreement_view, map_view, topology_view, replication_view, slots_view, events_view,
 	fleet_view, nodes_view, node_view, trends_view, last_failover_view, failovers_view, problems_view;
 /* What Enter does to the selected group of servers: "open" or "close"; NULL: none is selected. */
 const char *topology_view_enter(const struct view *v);

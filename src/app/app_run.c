@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "features/doctor/findings.h"
+#include "features/doctor/doctor.h"
 #include "app/action/app_actions.h"
 #include "app/action/app_advice.h"
 #include "app/action/detached_demotions.h"

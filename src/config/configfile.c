@@ -13,7 +13,7 @@
 #include "base/text.h"
 #include "base/textfile.h"
 #include "config/configvalue.h"
-#include "features/doctor/findings.h"
+#include "features/doctor/doctor.h"
 #include "views/nodes/nodes_columns.h"
 #include "analysis/alert/fault.h"
 

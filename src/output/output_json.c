@@ -13,7 +13,7 @@
 #include "output/output_endpoints.h"
 #include "output/output_failovers.h"
 #include "output/output_domains.h"
-#include "features/doctor/findings_output.h"
+#include "features/doctor/doctor.h"
 #include "output/output_info.h"
 #include "output/output_load.h"
 #include "output/output_values.h"

@@ -8,7 +8,7 @@
 
 #include "analysis/alert/ack.h"
 #include "base/mem.h"
-#include "features/doctor/findings.h"
+#include "features/doctor/doctor.h"
 #include "model/failover/failovers.h"
 #include "model/logins.h"
 #include "analysis/failover/forecast.h"

@@ -4,7 +4,7 @@
 #include "base/clock.h"
 #include "output/output.h"
 #include "output/output_alerts.h"
-#include "features/doctor/findings_output.h"
+#include "features/doctor/doctor.h"
 #include "output/output_plan.h"
 #include "output/snapshot_private.h"
 

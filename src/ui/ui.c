@@ -1,3 +1,4 @@
+#include "features/doctor/doctor.h"
 #include "features/memkeys/memkeys.h"
 #include "ui/ui.h"
 
@@ -330,20 +331,6 @@ static void draw_footer(struct ui *ui, const struct view_context *c, const struc
 #define NOTICE_ABOVE_KEYS 6 /* rows of the body */
 #define MENU_BELOW_HEADER 20 /* rows of the screen; on a lower one the menu may cover the header */
 
-/* While the Doctor screen is open, its tab must agree with its list. */
-static void update_doctor_summary(struct ui *ui, const struct view_context *c)
-{
-	const struct deployment *d = model_deployment(c->live_model, c->deployment_id);
-	const struct view *shown = ui->views[ui->current];
-	bool is_listed = shown != NULL && shown->ops == &doctor_view;
-	if (d == NULL || c->discovering)
-		ui->doctor = (struct doctor_summary){ 0 };
-	else if ((is_listed && shown->stale) || doctor_summary_is_due(&ui->doctor, d, c->live_now_ms))
-		doctor_summary_update(&ui->doctor, c->live_model, d, c->live_now_ms, c->muted_findings);
-	if (is_listed)
-		ui->doctor.steady_warnings = ui->doctor.warnings;
-}
-
 static void draw_screen(struct ui *ui)
 {
 	ui_follow_fleet(ui);
@@ -351,8 +338,8 @@ static void draw_screen(struct ui *ui)
 	struct tab tabs[TABS_MAX];
 	c.judged = &ui->judged;
 	c.status = &ui->status;
-	c.doctor = &ui->doctor;
-	update_doctor_summary(ui, &c);
+	c.risks = &ui->risks;
+	doctor_summarise(ui->doctor, &c, &ui->risks);
 	ui_theme_follow(ui);
 	ui_replies_update(ui);
 	memkeys_follow_screen(ui->memkeys);

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "analysis/status_line/discovery.h"
+#include "features/doctor/doctor.h"
 #include "features/memkeys/memkeys.h"
 #include "ui/crash.h"
 #include "ui/key_priority.h"
@@ -184,6 +185,7 @@ struct ui *ui_open(struct app *app, struct buf *err)
 	ui_screens_open(ui);
 	ui_replies_init(ui);
 	ui->memkeys = memkeys_new(ui);
+	ui->doctor = doctor_new(ui);
 	ui->replay = ui_replay_open(ui);
 	ui_all_stale(ui);
 	ui->dirty = true;
@@ -220,6 +222,7 @@ void ui_close(struct ui *ui)
 	ui_theme_close(ui);
 	attention_done(&ui->attention);
 	ui_replies_free(ui);
+	doctor_free(ui->doctor);
 	memkeys_free(ui->memkeys);
 	ui_screens_close(ui);
 	line_done(&ui->line);

@@ -118,7 +118,7 @@ void ui_open_wished(struct ui *ui, unsigned effect)
 	if (effect & EFFECT_OPEN_NODE)
 		open_selected_node(ui);
 	if ((effect & EFFECT_OPEN_STEP) && doctor_view_finding(ui_focused_view(ui)))
-		ui_open_finding(ui, doctor_view_finding(ui_focused_view(ui)));
+		doctor_open_finding(ui);
 	else if ((effect & EFFECT_OPEN_STEP) && problems_view_step(ui_focused_view(ui)))
 		ui_open_step(ui, problems_view_step(ui_focused_view(ui)));
 	else if ((effect & EFFECT_OPEN_STEP) && !ui_open_fact(ui))

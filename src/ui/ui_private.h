@@ -115,7 +115,8 @@ struct ui {
 	bool dirty, key_dirty;
 	int header_rows;          /* in the last frame */
 	struct shown_status status;
-	struct doctor_summary doctor;
+	struct doctor *doctor;
+	struct risk_summary risks;
 	struct judged judged;     /* with the last numbers that were taken */
 	struct advice {
 		struct judged judged; /* the last verdict for which line 2 named the key */

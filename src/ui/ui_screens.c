@@ -1,5 +1,6 @@
 /* Which screens there are, which is shown, and what has the focus. Keys, the dashboard's panes
  * and the views themselves all come from the table: a screen is one line here. */
+#include "features/doctor/doctor.h"
 #include "features/memkeys/memkeys.h"
 #include "ui/ui_private.h"
 #include "views/replies/replies.h"

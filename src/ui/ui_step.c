@@ -53,13 +53,6 @@ static void describe_step(const struct ui *ui, const struct plan_step *step, str
 	plan_outline(&format, step, out);
 }
 
-/* If its servers have just left, a step or a finding has no remedy any more. */
-static void open_leads(struct ui *ui, const char *what, const char *why, const struct leads *leads)
-{
-	if (!ui_remedies_open(ui, what, why, leads->items, leads->count))
-		ui_open_anything(ui, CMD_ENTER);
-}
-
 static void open_remedies(struct ui *ui, const struct plan_step *step)
 {
 	struct leads leads = {.count = 0};
@@ -67,7 +60,9 @@ static void open_remedies(struct ui *ui, const struct plan_step *step)
 
 	describe_step(ui, step, &text);
 	leads_of_step(ui->app->model, step, app_now_ms(ui->app), &leads);
-	open_leads(ui, text.text, text.reason, &leads);
+	/* If its servers have just left, the step has no remedy any more. */
+	if (!ui_remedies_open(ui, text.text, text.reason, leads.items, leads.count))
+		ui_open_anything(ui, CMD_ENTER);
 }
 
 void ui_open_step(struct ui *ui, const struct plan_step *step)
@@ -92,17 +87,6 @@ void ui_open_step(struct ui *ui, const struct plan_step *step)
 	else
 		app_notice(ui->app, HEALTH_UNKNOWN, "not yet: step %zu must come first",
 			   step->waits_for[0] + 1);
-}
-
-void ui_open_finding(struct ui *ui, const struct finding *f)
-{
-	struct leads leads = {.count = 0};
-	char what[FINDING_ADVICE_BYTES], why[SENTENCE_BYTES];
-
-	text_clean(what, sizeof(what), f->advice, strlen(f->advice)); /* joins numbered steps */
-	text_format(why, sizeof(why), "%s: %s", f->subject, f->text);
-	leads_of_finding(ui->app->model, ui->deployment_id, f, &leads);
-	open_leads(ui, what, why, &leads);
 }
 
 /* The Load screen has its own master; elsewhere, the status line's fact is meant. */
@@ -173,7 +157,6 @@ static void add_current_leads(struct ui *ui, const struct action_context *on,
 {
 	const struct model *m = ui->app->model;
 	const struct deployment *d = model_deployment(m, on->deployment_id);
-	const struct finding *f = doctor_view_finding(ui_focused_view(ui));
 	const struct plan_step *step = d ? step_to_copy(ui, d) : NULL;
 	struct server_fact fact;
 
@@ -181,10 +164,9 @@ static void add_current_leads(struct ui *ui, const struct action_context *on,
 	leads_of_problem(m, about, app_now_ms(ui->app), out);
 	if (out->count > 0)
 		return;
-	if (f) {
-		text_format(text->reason, sizeof(text->reason), "%s: %s", f->subject, f->text);
-		leads_of_finding(m, on->deployment_id, f, out);
-	} else if (step) {
+	if (doctor_add_leads(ui, on->deployment_id, text->reason, sizeof(text->reason), out))
+		return;
+	if (step) {
 		leads_of_step(m, step, app_now_ms(ui->app), out);
 		describe_step(ui, step, text);
 	} else if (find_fact(ui, &fact)) {

@@ -1,4 +1,4 @@
-/* Opens what a step of the recovery plan or a finding leads to (analysis/remedy/leads.h). */
+/* Opens what a step of the recovery plan leads to (analysis/remedy/leads.h). */
 #ifndef UI_UI_STEP_H
 #define UI_UI_STEP_H
 
@@ -7,13 +7,11 @@
 
 struct action_context;
 struct buf;
-struct finding;
 struct plan_step;
 struct sheet;
 struct ui;
 
 void ui_open_step(struct ui *ui, const struct plan_step *step);
-void ui_open_finding(struct ui *ui, const struct finding *f);
 /* Opens the remedies of the fact that the focused pane is about. False if there is none. */
 bool ui_open_fact(struct ui *ui);
 /* :to-copy lists the remedies of the selection or of the next step, and some general commands. */

@@ -95,7 +95,7 @@ static int partner_rows(struct ui *ui, const struct view_context *c, int height)
 
 static void name_partner(const struct ui *ui, const struct view_context *c, const struct pane *p)
 {
-	size_t partner = ui_partner_of(ui->current), warnings = ui->doctor.steady_warnings;
+	size_t partner = ui_partner_of(ui->current), warnings = ui->risks.warnings;
 	const struct pane frame = pane_sub(p, p->height - 1, 1, 1, p->width - 2);
 	char label[64];
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "features/doctor/findings.h"
+#include "features/doctor/doctor.h"
 
 static const char intro[] =
     "<!-- Made by `make docs` from the rules in src/features/doctor: change them, not this file. "

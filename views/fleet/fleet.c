@@ -401,6 +401,7 @@ const struct view_ops fleet_view = {
     .state_size = sizeof(struct fleet),
     .uses_filter = true,
     .takes = fleet_takes,
+    .enter_hint = "open",
     .first_hints = {CMD_ENTER},
     .columns = node_column_names,
     .sort = table_order_choose,

@@ -285,7 +285,7 @@ static void word(const struct view_context *c, const struct deployment *d, const
 		*h = c->status->headline;
 		return;
 	}
-	headline_of_screen(c->model, d, verdict, c->doctor && c->doctor->risk.rule ? &c->doctor->risk : NULL, c->now_ms, h);
+	headline_of_screen(c->model, d, verdict, c->risks ? c->risks->news : NULL, c->now_ms, h);
 	if (c->discovering)
 		discovery_replace_headline(c->model, d, h);
 	if (c->status)

@@ -86,13 +86,13 @@ static const char *hint_label(enum command command, const struct view_context *c
 		return "unfreeze";
 	if (command == CMD_PLAY && c->timeline && c->timeline->state == TIMELINE_PLAYING)
 		return "pause";
-	if (command == CMD_ENTER && v->ops == &fleet_view)
-		return "open";
+	if (command == CMD_ENTER && v->ops->enter_hint)
+		return v->ops->enter_hint;
 	if (command == CMD_ENTER && topology_view_enter(v))
 		return topology_view_enter(v);
 	if (command == CMD_ENTER && v->ops == &problems_view)
 		return problems_view_enter(v, c);
-	if (command == CMD_ENTER && (v->ops == &doctor_view || load_view_leads_on(v)))
+	if (command == CMD_ENTER && load_view_leads_on(v))
 		return "how to";
 	if (command == CMD_BY)
 		return v->ops == &topology_view && c->dashboard ? "all servers" : v->ops->by_hint;

@@ -430,9 +430,9 @@ static void draw_count(const struct pane *p, int x, const struct view_context *c
 	enum health health = c->judged ? c->judged->verdict.health : HEALTH_OK;
 	size_t count = health != HEALTH_OK && !c->discovering ? header_problem_count(c) : 0;
 
-	if (count == 0 && c->doctor) {
-		count = c->doctor->steady_warnings;
-		health = c->doctor->has_critical ? HEALTH_CRITICAL : HEALTH_WARNING;
+	if (count == 0 && c->risks) {
+		count = c->risks->warnings;
+		health = c->risks->has_critical ? HEALTH_CRITICAL : HEALTH_WARNING;
 	}
 	if (count == 0)
 		return;

@@ -288,7 +288,7 @@ static int follow_selection(struct problems_view *s, const struct view_context *
 /* Without a problem, the tab counts the doctor's warnings, so the pane must not say "none". */
 static size_t doctor_warnings(const struct problems_view *s, const struct view_context *c)
 {
-	return s->found.count == 0 && c->doctor ? c->doctor->steady_warnings : 0;
+	return s->found.count == 0 && c->risks ? c->risks->warnings : 0;
 }
 
 static void draw_doctor_warnings(struct page *p, size_t count)

@@ -32,14 +32,6 @@ static const enum remedy_id *fact_remedies(enum server_fact_kind kind)
 	return of_fact[kind];
 }
 
-static const enum remedy_id *rule_remedies(const char *rule_id)
-{
-	for (size_t i = 0; i < COUNT(of_rule); i++)
-		if (strcmp(of_rule[i].id, rule_id) == 0)
-			return of_rule[i].remedies;
-	return no_remedies;
-}
-
 /* --- lists ------------------------------------------------------------------------------------ */
 
 static bool is_withheld(const struct model *m, const struct remedy_choice *choice)
@@ -98,6 +90,13 @@ static void add_log_if_empty(const struct model *m, const struct problem *about,
 {
 	if (out->count == 0)
 		leads_add(m, &(struct remedy_choice){.id = REMEDY_LOG, .about = *about}, out);
+}
+
+void leads_of_row(const struct model *m, const enum remedy_id *row, const struct problem *about,
+		  struct leads *out)
+{
+	add_row(m, row, about, out);
+	add_log_if_empty(m, about, out);
 }
 
 static void add_min_replicas(const struct model *m, enum remedy_id id, const struct problem *about,
@@ -172,7 +171,7 @@ static void add_permission(const struct model *m, const struct problem *p, const
 		add_named(m, REMEDY_ACL_ALLOW, p, user, rule, out);
 }
 
-/* --- problems, steps and findings ------------------------------------------------------------- */
+/* --- problems, steps and facts ---------------------------------------------------------------- */
 
 void leads_of_problem(const struct model *m, const struct problem *p, int64_t now_ms,
 		      struct leads *out)
@@ -207,55 +206,6 @@ void leads_of_step(const struct model *m, const struct plan_step *step, int64_t 
 		add_min_replicas(m, REMEDY_CONFIG_SET, &about, min_replicas_to_restore(m, g), out);
 	else
 		add_row(m, form_remedies(step->form), &about, out);
-	add_log_if_empty(m, &about, out);
-}
-
-static enum remedy_id remedy_for_setting(const char *name)
-{
-	for (enum remedy_id id = REMEDY_NONE; id < REMEDY_COUNT; id++)
-		if (remedy_row(id)->setting && strcmp(remedy_row(id)->setting, name) == 0)
-			return id;
-	return REMEDY_CONFIG_GET;
-}
-
-/* Only the operator knows which side has the right value. */
-static void add_differences(const struct model *m, const struct problem *about, struct leads *out)
-{
-	const struct group *g = model_group(m, about->group_id);
-	struct differences d = {.count = 0};
-
-	if (g)
-		differences_of_group(m, g, &d);
-	for (size_t i = 0; i < d.count && out->count + 1 < LEADS_MAX; i++) {
-		enum remedy_id id = remedy_for_setting(d.rows[i].item);
-		char value[SETTING_VALUE_BYTES];
-
-		if (id != REMEDY_CONFIG_GET ||
-		    settings_value(model_node(m, d.rows[i].master_id), d.rows[i].item, value))
-			add_named(m, id, about, d.rows[i].item, "", out);
-	}
-}
-
-static void add_save_points(const struct model *m, const struct problem *about, struct leads *out)
-{
-	struct remedy_choice choice = {
-	    .id = REMEDY_CONFIG_SET, .scope = REMEDY_SCOPE_SERVER, .about = *about, .name = "save"};
-
-	if (group_replica_save_points(m, model_group(m, about->group_id), choice.value))
-		leads_add(m, &choice, out);
-}
-
-void leads_of_finding(const struct model *m, uint32_t deployment_id, const struct finding *f,
-		      struct leads *out)
-{
-	const struct problem about = {
-	    .deployment_id = deployment_id, .group_id = f->group_id, .node_id = f->node_id};
-
-	if (f->rule->has_differences)
-		add_differences(m, &about, out);
-	if (strcmp(f->rule->id, "nothing-saved") == 0)
-		add_save_points(m, &about, out);
-	add_row(m, rule_remedies(f->rule->id), &about, out);
 	add_log_if_empty(m, &about, out);
 }
 

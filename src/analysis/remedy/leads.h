@@ -1,12 +1,11 @@
 /*
- * Decides what Enter on a step of the plan, a finding of the doctor or a fact leads to.
- * A problem's row has its remedies; lead_tables.h has those of each form of step, rule and fact.
+ * Decides what Enter on a step of the plan or a fact leads to.
+ * A problem's row has its remedies; lead_tables.h has those of each form of step and each fact.
  */
 #ifndef REMEDY_LEADS_H
 #define REMEDY_LEADS_H
 
 #include "analysis/action/action_target.h"
-#include "features/doctor/findings.h"
 #include "analysis/facts/server_facts.h"
 #include "analysis/plan/plan.h"
 #include "analysis/remedy/remedy.h"
@@ -32,12 +31,13 @@ struct leads {
 
 /* These append to `out`, without repeating a remedy. */
 void leads_add(const struct model *m, const struct remedy_choice *choice, struct leads *out);
+/* `row` ends with REMEDY_NONE. If `out` remains empty, it gets the place of the log. */
+void leads_of_row(const struct model *m, const enum remedy_id *row, const struct problem *about,
+		  struct leads *out);
 void leads_of_problem(const struct model *m, const struct problem *p, int64_t now_ms,
 		      struct leads *out);
 void leads_of_step(const struct model *m, const struct plan_step *step, int64_t now_ms,
 		   struct leads *out);
-void leads_of_finding(const struct model *m, uint32_t deployment_id, const struct finding *f,
-		      struct leads *out);
 void leads_of_fact(const struct model *m, const struct server_fact *f, struct leads *out);
 /* Adds the denial of the command that `aim` blames, if its user is known. */
 void leads_of_aim(const struct model *m, const struct problem *about,

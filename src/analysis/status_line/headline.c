@@ -306,8 +306,8 @@ void headline_of(const struct model *m, const struct deployment *d, const struct
 }
 
 void headline_of_screen(const struct model *m, const struct deployment *d,
-			const struct verdict *verdict, const struct finding *risk, int64_t now_ms,
-			struct headline *out)
+			const struct verdict *verdict, const struct headline_risk *risk,
+			int64_t now_ms, struct headline *out)
 {
 	struct headline_ctx t = {.m = m, .d = d, .now_ms = now_ms, .h = out, .risk = risk};
 

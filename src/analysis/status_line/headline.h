@@ -6,7 +6,6 @@
 #ifndef STATUS_LINE_HEADLINE_H
 #define STATUS_LINE_HEADLINE_H
 
-#include "features/doctor/findings.h"
 #include "analysis/health/advice_check.h"
 #include "analysis/health/health.h"
 #include "analysis/health/problem_format.h"
@@ -64,14 +63,19 @@ struct headline {
 	char key_does[SENTENCE_BYTES]; /* such as "promote 6381" */
 };
 
+/* A risk that has just arisen, although the deployment may be healthy. */
+struct headline_risk {
+	const char *id, *subject, *text;
+	bool is_of_node, is_of_group; /* neither: the subject is the deployment */
+};
+
 /* Builds the headline of d. verdict must be the result of health_deployment at now_ms. */
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
 		 int64_t now_ms, struct headline *out);
-/* Builds the status line, which has short names and no further facts. `risk` is a finding that is
- * news (doctor_summary.h), or NULL. */
+/* Builds the status line, which has short names and no further facts. `risk` may be NULL. */
 void headline_of_screen(const struct model *m, const struct deployment *d,
-			const struct verdict *verdict, const struct finding *risk, int64_t now_ms,
-			struct headline *out);
+			const struct verdict *verdict, const struct headline_risk *risk,
+			int64_t now_ms, struct headline *out);
 /* Builds a headline with short names and all facts, for a list of deployments. */
 void headline_of_row(const struct model *m, const struct deployment *d,
 		     const struct verdict *verdict, int64_t now_ms, struct headline *out);

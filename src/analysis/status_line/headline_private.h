@@ -50,7 +50,7 @@ struct headline_ctx {
 	const struct deployment *d;
 	const struct group *g; /* the group that the statement is about; NULL: no single one */
 	const struct verdict *verdict;
-	const struct finding *risk; /* of the doctor, if one is news; or NULL */
+	const struct headline_risk *risk; /* of the doctor, if one is news; or NULL */
 	int64_t now_ms;
 	bool is_alert;               /* it is about one problem, not the whole deployment */
 	bool is_for_screen;          /* servers have their short names */

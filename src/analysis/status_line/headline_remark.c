@@ -2,7 +2,7 @@
  * Chooses what the status line's second row says while nothing is wrong.
  *
  * It prefers a current fact other than evictions, then a warning of the doctor that is news
- * (doctor_summary.h), then evictions, undated counters and settings.
+ * (headline_risk), then evictions, undated counters and settings.
  */
 #include "analysis/status_line/headline_private.h"
 
@@ -20,10 +20,10 @@ static void remark_on_fact(const struct headline_ctx *t, const struct server_fac
 	t->h->note_group_id = f->node->group_id;
 }
 
-static void remark_on_risk(const struct headline_ctx *t, const struct finding *f)
+static void remark_on_risk(const struct headline_ctx *t, const struct headline_risk *f)
 {
 	struct headline *h = t->h;
-	bool names_subject = f->rule->of_node || (f->rule->of_group && t->d->group_count > 1);
+	bool names_subject = f->is_of_node || (f->is_of_group && t->d->group_count > 1);
 	char text[SENTENCE_BYTES];
 
 	PUT(text, "%s%s%s", names_subject ? f->subject : "", names_subject ? ": " : "", f->text);
@@ -34,7 +34,7 @@ static void remark_on_risk(const struct headline_ctx *t, const struct finding *f
 	if (clause > subject)
 		PUT(h->note_brief, "%.*s", (int)clause, h->note);
 	else
-		PUT(h->note_brief, "the Doctor warns of %s", f->rule->id);
+		PUT(h->note_brief, "the Doctor warns of %s", f->id);
 	h->note_screen = HEADLINE_DOCTOR;
 }
 

@@ -4,6 +4,7 @@
 
 #include "analysis/health/prior_events.h"
 #include "analysis/state/group_state.h"
+#include "analysis/status_line/headline.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "model/failover/failovers.h"
@@ -116,4 +117,19 @@ void doctor_summary_update(struct doctor_summary *s, const struct model *m,
 	}
 	update_steady_warnings(s, had_critical);
 	free(all);
+}
+
+const struct headline_risk *doctor_summary_news(const struct doctor_summary *s,
+						struct headline_risk *out)
+{
+	const struct finding *f = &s->risk;
+
+	if (!f->rule)
+		return NULL;
+	*out = (struct headline_risk){.id = f->rule->id,
+				      .subject = f->subject,
+				      .text = f->text,
+				      .is_of_node = f->rule->of_node != NULL,
+				      .is_of_group = f->rule->of_group != NULL};
+	return out;
 }

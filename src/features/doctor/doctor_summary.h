@@ -7,6 +7,8 @@
 
 #include "features/doctor/findings.h"
 
+struct headline_risk;
+
 /* All zeroes is an empty summary. */
 struct doctor_summary {
 	uint32_t deployment_id;
@@ -28,5 +30,8 @@ bool doctor_summary_is_due(const struct doctor_summary *s, const struct deployme
 /* Examines d again. `muted` is as for doctor_examine. */
 void doctor_summary_update(struct doctor_summary *s, const struct model *m,
 			   const struct deployment *d, int64_t now_ms, const char *muted);
+/* Returns `out`, which then refers to s->risk; or NULL if no finding is news. */
+const struct headline_risk *doctor_summary_news(const struct doctor_summary *s,
+						struct headline_risk *out);
 
 #endif

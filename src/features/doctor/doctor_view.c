@@ -1,6 +1,5 @@
 /* The Doctor screen: findings by severity, then the impact of losing each zone and host. Below them
  * are the explanation and advice for the selected row. */
-#include "views/labelled_lines.h"
 #include "features/doctor/doctor.h"
 
 #include <ctype.h>
@@ -11,10 +10,10 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "features/doctor/findings.h"
 #include "analysis/drift/differences.h"
 #include "analysis/maintenance/fault_domains.h"
 #include "tui/table.h"
+#include "views/labelled_lines.h"
 #include "views/parts.h"
 
 #define DETAIL_MIN_ROWS 9 /* with less room, only the list is shown */
@@ -25,7 +24,7 @@
 #define ITEM_COLUMN     1 /* of a table of differences */
 #define ADVICE_ROWS     2 /* below a table of differences */
 
-struct doctor {
+struct doctor_list {
 	struct view view;
 	struct findings *findings;  /* owned */
 	size_t shown[FINDINGS_MAX]; /* indexes of findings that match the filter */
@@ -37,9 +36,9 @@ struct doctor {
 	const struct view_context *context; /* valid while the view is drawn */
 };
 
-static struct doctor *doctor_of(const struct view *v)
+static struct doctor_list *doctor_of(const struct view *v)
 {
-	return (struct doctor *)(void *)v;
+	return (struct doctor_list *)(void *)v;
 }
 
 static void doctor_init(struct view *v)
@@ -49,20 +48,20 @@ static void doctor_init(struct view *v)
 
 static void doctor_done(struct view *v)
 {
-	struct doctor *d = doctor_of(v);
+	struct doctor_list *d = doctor_of(v);
 
 	free(d->findings);
 	domains_free(d->domains, d->domain_count);
 	free(d->shown_domains);
 }
 
-static const struct finding *finding_at(const struct doctor *d, size_t row)
+static const struct finding *finding_at(const struct doctor_list *d, size_t row)
 {
 	return row < d->count ? &d->findings->items[d->shown[row]] : NULL;
 }
 
 /* NULL: the row is a finding. */
-static const struct fault_domain *domain_at(const struct doctor *d, size_t row)
+static const struct fault_domain *domain_at(const struct doctor_list *d, size_t row)
 {
 	size_t at = row - d->count;
 
@@ -99,7 +98,7 @@ static bool domain_matches(struct view *v, const struct view_context *c,
 /* Adds a row per zone and host, unless there is only one. is_zone is part of the row id, because a
  * zone and a host can have the same node_id. */
 /* Only a filter finds the hosts and zones whose loss would do no harm. */
-static void add_domains(struct doctor *d, const struct view_context *c,
+static void add_domains(struct doctor_list *d, const struct view_context *c,
 			const struct deployment *deployment)
 {
 	domains_free(d->domains, d->domain_count);
@@ -121,7 +120,7 @@ static void add_domains(struct doctor *d, const struct view_context *c,
 
 static void doctor_rebuild(struct view *v, const struct view_context *c)
 {
-	struct doctor *d = doctor_of(v);
+	struct doctor_list *d = doctor_of(v);
 	const struct deployment *deployment = model_deployment(c->model, c->deployment_id);
 
 	d->count = d->findings->count = 0;
@@ -210,7 +209,7 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 }
 
 /* Returns the width of the findings. */
-static int draw_list(struct doctor *d, const struct pane *p, bool focused)
+static int draw_list(struct doctor_list *d, const struct pane *p, bool focused)
 {
 	struct table_column fitted[COLUMNS];
 	struct table table = {.columns = fitted, .count = COLUMNS, .owner = d, .cell = put_cell};
@@ -375,7 +374,7 @@ static void draw_domain(const struct pane *p, const struct view_context *c,
 static void doctor_draw(struct view *v, const struct view_context *c, const struct pane *p,
 			bool focused)
 {
-	struct doctor *d = doctor_of(v);
+	struct doctor_list *d = doctor_of(v);
 	struct pane in = view_frame(v, p, "", focused), list, details;
 	const struct finding *selected = finding_at(d, v->list.selected);
 	const struct fault_domain *domain = domain_at(d, v->list.selected);
@@ -459,8 +458,9 @@ const struct view_ops doctor_view = {
     .name = "doctor",
     .title = "Doctor",
     .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
-    .state_size = sizeof(struct doctor),
+    .state_size = sizeof(struct doctor_list),
     .uses_filter = true,
+    .enter_hint = "how to",
     .first_hints = {CMD_ENTER},
     .takes = doctor_commands,
     .init = doctor_init,

@@ -1,10 +1,7 @@
 /*
- * The doctor finds configuration risks that will cause problems later. It checks the model against
- * checklists for running Redis in production. A rule is a table entry and a small function in the
- * file of its subject (rules_*.c); the screen, JSON, text and docs/doctor.md are generated from the
- * entries.
- *
- * A finding never affects health: the deployment may be healthy now.
+ * Checks the model against checklists for running Redis in production. A rule is a table entry and a
+ * small function in the file of its subject (rules_*.c); the screen, JSON, text and docs/doctor.md
+ * are generated from the entries. The core gets this file through doctor.h.
  */
 #ifndef DOCTOR_FINDINGS_H
 #define DOCTOR_FINDINGS_H
@@ -28,6 +25,7 @@ enum finding_topic {
 #define FINDING_ADVICE_BYTES  WITH_ADDRESSES(1, 512)
 
 struct doctor_ctx;
+struct leads;
 
 struct doctor_rule {
 	/* The rule's name in JSON and in the configuration; never changes. */
@@ -93,5 +91,8 @@ const char *finding_severity_name(enum finding_severity s); /* info warning crit
 /* Returns the index-th rule in the order of the documentation; NULL past the end. Sets *subject to
  * the topic under which the rule is listed. */
 const struct doctor_rule *doctor_rule_at(size_t index, const char **subject);
+/* Appends the remedies that Enter offers for f (finding_leads.c). */
+void leads_of_finding(const struct model *m, uint32_t deployment_id, const struct finding *f,
+		      struct leads *out);
 
 #endif

@@ -1,13 +1,15 @@
-#include "features/doctor/findings_output.h"
+/* The findings in the snapshot, as JSON and as text. */
+#include "features/doctor/doctor.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "features/doctor/findings.h"
 #include "analysis/drift/differences.h"
 #include "output/output_values.h"
+#include "output/text_page.h"
 
 #define TABLE_INDENT 14
 

@@ -40,26 +40,6 @@ static inline bool doctor_master_has_replicas(const struct group *g, const struc
 	return master->info.connected_slaves > 0 && g->member_count > 1;
 }
 
-/* Returns a node's location, which is its host or its zone; NULL if unknown. */
-typedef const char *node_location_fn(const struct doctor_ctx *e, const struct node *n);
-
-/* The host or zone that has the most masters of a cluster. Only masters with slots count. */
-struct location_count {
-	/* Number of all masters, and of the masters in the host or zone `place`. */
-	size_t masters, most;
-	const char *place; /* name of the host or zone; "": unknown */
-};
-
-void doctor_top_location(const struct doctor_ctx *e, node_location_fn *place,
-			 struct location_count *out);
-/* Returns the replica whose promotion best relieves the top location; NULL if none would. */
-const struct node *doctor_spreading_replica(const struct doctor_ctx *e, node_location_fn *place);
-/* True if the group has replicas, and all are in the same host or zone as their master. */
-bool doctor_replicas_share_location(const struct doctor_ctx *e, const struct group *g,
-				    node_location_fn *place);
-/* A rule's simpler_advice, for a shard that can exchange a replica with another one. */
-void doctor_advise_swap(const struct doctor_ctx *e, const struct group *g, char *advice);
-
 const struct node *doctor_master_of(const struct doctor_ctx *e, const struct group *g);
 
 #endif

@@ -1,5 +1,6 @@
 /* Advice names no action that would be refused. These rules read the text, and open real
  * dialogs. */
+#include "features/doctor/doctor.h"
 #include "config.h"
 
 #include <stdio.h>

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "base/text.h"
+#include "features/doctor/doctor.h"
 #include "tests/unit/helpers/named_hosts.h"
 #include "tests/unit/helpers/worlds.h"
 

@@ -5,7 +5,7 @@
 #include "analysis/health/health.h"
 #include "io/redis/acl_rules.h"
 #include "model/node_settings.h"
-#include "features/doctor/findings_output.h"
+#include "features/doctor/doctor.h"
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/findings.h"
 

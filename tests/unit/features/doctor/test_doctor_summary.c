@@ -56,7 +56,8 @@ static void test_new_risk_is_news_for_a_while(void **state)
 	assert_null(s.risk.rule);
 	watch(&w, &s, 15, NULL);
 	assert_string_equal(s.risk.rule->id, "replica-writable");
-	headline_of_screen(w.m, only_deployment(&w), &healthy, &s.risk, w.now, &h);
+	headline_of_screen(w.m, only_deployment(&w), &healthy,
+			   doctor_summary_news(&s, &(struct headline_risk){0}), w.now, &h);
 	assert_has(h.note, "21002: ");
 	assert_int_equal(h.note_screen, HEADLINE_DOCTOR);
 	watch(&w, &s, 301, NULL);

@@ -1,7 +1,6 @@
 /* The header with its alert line, and the footer. */
 #include "config.h"
 
-#include "features/doctor/doctor_summary.h"
 #include "base/text.h"
 #include "tests/unit/helpers/worlds.h"
 
@@ -510,7 +509,7 @@ static void the_tab_counts_the_problems_or_else_the_findings(void **state)
 {
 	static const struct tab problems = {
 	    .key = '!', .name = "Problems", .short_name = "Problems", .has_count = true};
-	static struct doctor_summary doctor = {.steady_warnings = 3, .has_critical = true};
+	static const struct risk_summary risks = {.warnings = 3, .has_critical = true};
 	static const char *const counts[] = {"Problems(✖3)", "Problems(◐1)"};
 	struct world w = shown_set();
 
@@ -524,7 +523,7 @@ static void the_tab_counts_the_problems_or_else_the_findings(void **state)
 		struct buf out = BUF_INIT;
 
 		c.judged = &judged;
-		c.doctor = &doctor;
+		c.risks = &risks;
 		header_draw(&whole, &c, &problems, 1, 0);
 		screen_frame_end(s);
 		screen_dump(s, &out, false);
