@@ -9,7 +9,7 @@
 #include "base/text.h"
 #include "base/wrap.h"
 #include "analysis/health/peer_report.h"
-#include "analysis/maintenance/planned_stop.h"
+#include "analysis/restart/planned_stop.h"
 #include "views/parts.h"
 
 struct view *view_new(const struct view_ops *ops)

@@ -145,29 +145,20 @@ libanalysis_a_SOURCES += \
 
 libanalysis_a_SOURCES += \
 	src/analysis/maintenance/fault_domains.c src/analysis/maintenance/fault_domains.h \
-	src/analysis/maintenance/host.c src/analysis/maintenance/host.h \
-	src/analysis/maintenance/host_private.h \
-	src/analysis/maintenance/planned_stop.c src/analysis/maintenance/planned_stop.h \
-	src/analysis/maintenance/host_switchovers.c \
-	src/analysis/maintenance/nearby.c src/analysis/maintenance/nearby.h \
-	src/analysis/maintenance/node_settings_compare.c src/analysis/maintenance/node_settings_compare.h \
 	src/analysis/maintenance/rejoin.c src/analysis/maintenance/rejoin.h \
 	src/analysis/maintenance/rejoin_format.c \
 	src/analysis/maintenance/rejoin_private.h \
 	src/analysis/maintenance/rejoin_sentinel.c \
-	src/analysis/maintenance/restart_config.c src/analysis/maintenance/restart_config.h \
 	src/analysis/maintenance/restart_cost.c src/analysis/maintenance/restart_cost.h \
 	src/analysis/maintenance/roll.c src/analysis/maintenance/roll.h \
 	src/analysis/maintenance/roll_advice.c \
 	src/analysis/maintenance/roll_command.c \
-	src/analysis/maintenance/roll_events.c \
 	src/analysis/maintenance/roll_format.c \
 	src/analysis/maintenance/roll_next.c \
 	src/analysis/maintenance/roll_order.c \
 	src/analysis/maintenance/roll_peers.c src/analysis/maintenance/roll_peers.h \
 	src/analysis/maintenance/roll_private.h \
 	src/analysis/maintenance/roll_settings.c \
-	src/analysis/maintenance/spare_replicas.c src/analysis/maintenance/spare_replicas.h \
 	src/analysis/maintenance/staleness.c src/analysis/maintenance/staleness.h \
 	src/analysis/maintenance/stop_check.c src/analysis/maintenance/stop_check.h \
 	src/analysis/maintenance/stop_copies.c \
@@ -286,3 +277,16 @@ libanalysis_a_SOURCES += \
 	src/analysis/status_line/headline_private.h \
 	src/analysis/status_line/headline_sentences.h \
 	src/analysis/status_line/headline_advice.c
+
+libanalysis_a_SOURCES += \
+	src/analysis/host/host.c src/analysis/host/host.h \
+	src/analysis/host/host_private.h \
+	src/analysis/host/host_switchovers.c \
+	src/analysis/host/nearby.c src/analysis/host/nearby.h \
+	src/analysis/host/spare_replicas.c src/analysis/host/spare_replicas.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/restart/node_settings_compare.c src/analysis/restart/node_settings_compare.h \
+	src/analysis/restart/planned_stop.c src/analysis/restart/planned_stop.h \
+	src/analysis/restart/restart_config.c src/analysis/restart/restart_config.h \
+	src/analysis/restart/roll_events.c

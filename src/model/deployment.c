@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "model/short_names.h"
 #include "model/store.h"
-#include "model/maintenance/roll_goal.h"
+#include "model/restart/roll_goal.h"
 #include "model/contact.h"
 #include "model/history/import_peaks.h"
 

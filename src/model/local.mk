@@ -145,9 +145,6 @@ libmodel_a_SOURCES += \
 	src/model/lost_writes/lost_writes_facts.h
 
 libmodel_a_SOURCES += \
-	src/model/maintenance/roll_goal.c src/model/maintenance/roll_goal.h
-
-libmodel_a_SOURCES += \
 	src/model/plan/answer.c src/model/plan/answer.h \
 	src/model/plan/relation.c src/model/plan/relation.h \
 	src/model/poll/poll_lag.c src/model/poll/poll_lag.h
@@ -185,3 +182,6 @@ libmodel_a_SOURCES += \
 
 libmodel_a_SOURCES += \
 	src/model/switchover/unfinished_switchover.c src/model/switchover/unfinished_switchover.h
+
+libmodel_a_SOURCES += \
+	src/model/restart/roll_goal.c src/model/restart/roll_goal.h

@@ -275,7 +275,7 @@ struct stale_replica {
 
 enum restart_cause { RESTART_UNKNOWN, RESTART_LOADING, RESTART_DISK };
 
-/* See analysis/maintenance/planned_stop.h. */
+/* See analysis/restart/planned_stop.h. */
 enum planned_reason { PLANNED_NONE, PLANNED_DRAIN, PLANNED_ROLL };
 struct planned_stop {
 	int64_t wall_ms; /* when it was planned */
@@ -739,7 +739,7 @@ struct cluster {
 	size_t owner_count, owner_cap;
 	size_t assigned;              /* slots with an owner */
 	struct slot_shares *shares;   /* what each of them has: slot_map.c; owned; NULL: nobody asked since the last change */
-	uint32_t *spares;             /* a cache of analysis/maintenance/spare_replicas.c; owned */
+	uint32_t *spares;             /* a cache of analysis/host/spare_replicas.c; owned */
 	size_t spare_count, spare_cap;
 	uint64_t spares_change;
 	struct cluster_votes votes;   /* a cache of analysis/failover/cluster_votes.c */
@@ -847,7 +847,7 @@ struct deployment {
 	struct name_table *names;     /* the cache of model/short_names.c; owned, or NULL */
 	bool full;                    /* more were listed than are watched: MEMBERS_MAX */
 	struct cluster *cluster;      /* owned; cluster only */
-	struct roll_goal *roll;       /* of a rolling restart: model/maintenance/roll_goal.h; owned, NULL: none */
+	struct roll_goal *roll;       /* of a rolling restart: model/restart/roll_goal.h; owned, NULL: none */
 	struct peaks *peaks;          /* of all masters: model/peaks.h; owned, NULL at first */
 	struct earlier_peaks *earlier_peaks; /* model/history/import_peaks.h; owned */
 	size_t earlier_peak_count, earlier_peak_cap;

@@ -8,7 +8,7 @@
 #include "model/replication/full_resync.h"
 #include "model/server_timing.h"
 #include "model/store.h"
-#include "model/maintenance/roll_goal.h"
+#include "model/restart/roll_goal.h"
 
 #define SLOW_BYTES_PER_MS 20000 /* a slow rate of saving, loading or freeing small keys */
 #define STALL_LEAST_MS    20000

@@ -1,6 +1,6 @@
 #include "output/output_gate.h"
 
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "base/clock.h"
 #include "output/output_values.h"
 #include "model/replication/rdb_version.h"

@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "analysis/maintenance/node_settings_compare.h"
+#include "analysis/restart/node_settings_compare.h"
 #include "model/server_kind.h"
 #include "output/output_gate.h"
 #include "output/output_values.h"

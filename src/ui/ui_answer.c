@@ -5,7 +5,7 @@
 #include <strings.h>
 
 #include "analysis/health/restart_advice.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/membership/relatives.h"
 #include "analysis/plan/plan_text.h"
 #include "analysis/state/server_state.h"

@@ -5,7 +5,7 @@
 #include "base/text.h"
 #include "analysis/health/down_since.h"
 #include "analysis/health/peer_report.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/state/group_state.h"
 #include "analysis/status_line/headline.h"
 #include "model/short_names.h"

@@ -160,12 +160,12 @@ UNIT_TESTS += \
 	tests/unit/actions/lost_writes/test_write_buffer_offsets \
 	tests/unit/analysis/maintenance/test_fault_domains \
 	tests/unit/analysis/maintenance/test_host \
-	tests/unit/analysis/maintenance/test_nearby \
+	tests/unit/analysis/host/test_nearby \
 	tests/unit/app/maintenance/test_one_verdict \
 	tests/unit/app/net/test_password_request \
 	tests/unit/analysis/maintenance/test_roll \
 	tests/unit/analysis/maintenance/test_stop_check \
-	tests/unit/analysis/maintenance/test_switchover_targets \
+	tests/unit/analysis/host/test_switchover_targets \
 	tests/unit/analysis/maintenance/test_upgrade_path \
 	tests/unit/model/test_contact \
 	tests/unit/model/plan/test_answer \

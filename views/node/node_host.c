@@ -1,6 +1,6 @@
 /* The machine that a node runs on: can it be rebooted now? */
 #include "analysis/health/advice_check.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "views/node/node_private.h"
 
 #define REASONS_SHOWN 3 /* :drain lists all reasons */

@@ -2,7 +2,7 @@
 #ifndef VIEWS_ROLL_H
 #define VIEWS_ROLL_H
 
-#include "model/maintenance/roll_goal.h"
+#include "model/restart/roll_goal.h"
 #include "views/view.h"
 
 extern const struct view_ops roll_view;

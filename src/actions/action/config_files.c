@@ -6,7 +6,7 @@
 #include "actions/failover/failover.h"
 #include "actions/membership/newcomer.h"
 #include "actions/preflight/preflight.h"
-#include "analysis/maintenance/restart_config.h"
+#include "analysis/restart/restart_config.h"
 #include "base/text.h"
 #include "model/failover/manager.h"
 

@@ -7,7 +7,7 @@
 #include "actions/plan/step_commands.h"
 #include "analysis/health/availability.h"
 #include "analysis/state/transition.h"
-#include "analysis/maintenance/restart_config.h"
+#include "analysis/restart/restart_config.h"
 #include "base/text.h"
 #include "model/phase.h"
 

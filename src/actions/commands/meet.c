@@ -13,7 +13,7 @@
 #include "base/units.h"
 #include "analysis/cluster/node_listing.h"
 #include "actions/failover/failover.h"
-#include "analysis/maintenance/spare_replicas.h"
+#include "analysis/host/spare_replicas.h"
 #include "model/majority.h"
 #include "base/loopback.h"
 #include "model/address.h"

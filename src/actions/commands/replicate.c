@@ -9,7 +9,7 @@
 #include "base/units.h"
 #include "actions/failover/failover.h"
 #include "model/inventory/node_labels.h"
-#include "analysis/maintenance/spare_replicas.h"
+#include "analysis/host/spare_replicas.h"
 #include "analysis/state/server_state.h"
 
 /*

@@ -3,8 +3,8 @@
  */
 
 #include "actions/commands/nodes.h"
-#include "analysis/maintenance/restart_config.h"
-#include "analysis/maintenance/node_settings_compare.h"
+#include "analysis/restart/restart_config.h"
+#include "analysis/restart/node_settings_compare.h"
 #include "analysis/state/server_state.h"
 #include "model/failover/manager.h"
 

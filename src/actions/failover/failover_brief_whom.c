@@ -9,7 +9,7 @@
 #include "base/units.h"
 #include "model/replication/rdb_version.h"
 #include "model/cluster/slots.h"
-#include "analysis/maintenance/nearby.h"
+#include "analysis/host/nearby.h"
 #include "analysis/failover/ranking.h"
 #include "model/address.h"
 #include "analysis/state/server_state.h"

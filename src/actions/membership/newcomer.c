@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "actions/commands/nodes.h"
-#include "analysis/maintenance/spare_replicas.h"
+#include "analysis/host/spare_replicas.h"
 #include "analysis/state/server_state.h"
 #include "base/loopback.h"
 #include "base/text.h"

@@ -6,7 +6,7 @@
 
 #include "actions/commands/targeted.h"
 #include "analysis/health/availability.h"
-#include "analysis/maintenance/restart_config.h"
+#include "analysis/restart/restart_config.h"
 #include "analysis/replication/redundancy.h"
 #include "base/number.h"
 #include "base/text.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "actions/commands/nodes.h"
-#include "analysis/maintenance/restart_config.h"
+#include "analysis/restart/restart_config.h"
 #include "base/text.h"
 #include "model/replication/stale_replica.h"
 

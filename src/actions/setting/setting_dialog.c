@@ -5,7 +5,7 @@
 
 #include "actions/failover/failover.h"
 #include "analysis/failover/ranking.h"
-#include "analysis/maintenance/restart_config.h"
+#include "analysis/restart/restart_config.h"
 #include "analysis/state/server_state.h"
 #include "base/mem.h"
 #include "base/text.h"

@@ -1,7 +1,7 @@
 #include "analysis/facts/server_facts.h"
 
 #include "analysis/failover/ranking.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/state/group_state.h"
 #include "analysis/state/server_state.h"
 #include "base/units.h"

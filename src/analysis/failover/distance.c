@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 
 /* Round trips to each server that are needed before a latency difference is trusted. */
 #define ROUND_TRIPS_MIN 4

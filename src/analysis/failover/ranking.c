@@ -6,7 +6,7 @@
 #include "analysis/copies/copies.h"
 #include "analysis/failover/successor.h"
 #include "analysis/health/liveness.h"
-#include "analysis/maintenance/nearby.h"
+#include "analysis/host/nearby.h"
 #include "analysis/replication/data_loss.h"
 #include "model/replication/rdb_version.h"
 #include "analysis/state/server_state.h"

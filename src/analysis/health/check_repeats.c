@@ -1,7 +1,7 @@
 /* Checks for repeated restarts, silences, reconnections, failed saves and failovers. */
 #include "analysis/health/health_checks.h"
 
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "model/inventory/node_labels.h"
 #include "model/failover/failovers.h"
 #include "model/load/slow_calls.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/state/server_state.h"
 #include "base/units.h"
 #include "model/clients/clients.h"

@@ -15,7 +15,7 @@
 #include "analysis/load/hot_shard.h"
 #include "analysis/health/problem_format.h"
 #include "analysis/load/slow.h"
-#include "analysis/maintenance/planned_stop.h"
+#include "analysis/restart/planned_stop.h"
 #include "model/contact.h"
 #include "model/connect_probe.h"
 #include "model/store.h"

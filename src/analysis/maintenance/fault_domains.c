@@ -8,7 +8,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
-#include "analysis/maintenance/host_private.h"
+#include "analysis/host/host_private.h"
 #include "model/server_kind.h"
 
 /* --- zones ------------------------------------------------------------------------------------- */

@@ -5,7 +5,7 @@
 #ifndef MAINTENANCE_FAULT_DOMAINS_H
 #define MAINTENANCE_FAULT_DOMAINS_H
 
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 
 struct fault_domain {
 	bool is_zone;

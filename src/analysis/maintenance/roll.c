@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "analysis/maintenance/host_private.h"
+#include "analysis/host/host_private.h"
 #include "analysis/state/server_state.h"
 
 /* A cluster node is ready only when every other node confirms it. In a large cluster, only this

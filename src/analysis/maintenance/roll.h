@@ -8,7 +8,7 @@
 
 #include "model/action/sheet.h"
 #include "analysis/maintenance/restart_cost.h"
-#include "model/maintenance/roll_goal.h"
+#include "model/restart/roll_goal.h"
 #include "analysis/maintenance/stop_check.h"
 #include "analysis/maintenance/upgrade_path.h"
 #include "model/short_names.h"

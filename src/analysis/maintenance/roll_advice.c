@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "analysis/maintenance/restart_config.h"
+#include "analysis/restart/restart_config.h"
 #include "analysis/health/restart_advice.h"
 #include "model/replication/rdb_version.h"
 #include "model/inventory/node_labels.h"

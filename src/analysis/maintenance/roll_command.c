@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 
 #define SHELL_SAFE_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._:-"
 

@@ -7,8 +7,8 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "analysis/maintenance/restart_config.h"
-#include "analysis/maintenance/host_private.h"
+#include "analysis/restart/restart_config.h"
+#include "analysis/host/host_private.h"
 #include "analysis/maintenance/stop_private.h"
 #include "analysis/health/advice_check.h"
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "base/number.h"
 
 static int by_address(const struct roll_member *a, const struct roll_member *b)

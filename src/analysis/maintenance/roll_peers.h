@@ -7,7 +7,7 @@
 #define MAINTENANCE_ROLL_PEERS_H
 
 #include "model/clients/client_list.h"
-#include "model/maintenance/roll_goal.h"
+#include "model/restart/roll_goal.h"
 
 /* Returns the server at which redoubt processes find each other during a rolling restart, through
  * CLIENT LIST. Every process chooses the same server. Returns NULL if none can be queried. */

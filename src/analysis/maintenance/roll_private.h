@@ -2,7 +2,7 @@
 #ifndef MAINTENANCE_ROLL_PRIVATE_H
 #define MAINTENANCE_ROLL_PRIVATE_H
 
-#include "analysis/maintenance/node_settings_compare.h"
+#include "analysis/restart/node_settings_compare.h"
 #include "analysis/maintenance/roll.h"
 
 /* roll_order.c: sorts the members and groups them into steps. */

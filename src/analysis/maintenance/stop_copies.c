@@ -3,7 +3,7 @@
 
 #include "model/failover/group_failover.h"
 #include "analysis/endpoint/describe.h"
-#include "analysis/maintenance/host_private.h"
+#include "analysis/host/host_private.h"
 #include "analysis/state/server_state.h"
 
 /* A role that a node reports later than this after its discovery is a change of role. */

@@ -2,7 +2,7 @@
 #ifndef MAINTENANCE_STOP_PRIVATE_H
 #define MAINTENANCE_STOP_PRIVATE_H
 
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/maintenance/stop_check.h"
 
 struct stop_ctx {

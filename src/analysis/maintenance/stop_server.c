@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "analysis/maintenance/restart_config.h"
-#include "analysis/maintenance/node_settings_compare.h"
+#include "analysis/restart/restart_config.h"
+#include "analysis/restart/node_settings_compare.h"
 #include "analysis/maintenance/restart_cost.h"
 #include "analysis/maintenance/upgrade_path.h"
 #include "analysis/state/server_state.h"

@@ -6,7 +6,7 @@
 #include "analysis/failover/ranking.h"
 #include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/reach/cause.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/server_timing.h"

@@ -7,7 +7,7 @@
 #include "analysis/clients/client_recovery.h"
 #include "analysis/cluster/node_listing.h"
 #include "analysis/cluster/open_slots.h"
-#include "analysis/maintenance/spare_replicas.h"
+#include "analysis/host/spare_replicas.h"
 #include "analysis/replication/redundancy.h"
 #include "model/cluster/cluster_state.h"
 #include "model/contact.h"

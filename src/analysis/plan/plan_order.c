@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/reach/cause.h"
 
 /* More steps than this that differ only in their target or problem's server are folded too. */

@@ -3,7 +3,7 @@
 
 #include "analysis/failover/readiness.h"
 #include "analysis/health/health.h"
-#include "analysis/maintenance/spare_replicas.h"
+#include "analysis/host/spare_replicas.h"
 #include "model/cluster/slots.h"
 #include "analysis/health/liveness.h"
 #include "analysis/reach/cause.h"

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/reach/cause.h"
 #include "analysis/state/transition.h"
 

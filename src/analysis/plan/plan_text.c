@@ -8,7 +8,7 @@
 #include "analysis/failover/successor.h"
 #include "analysis/health/advice_check.h"
 #include "analysis/health/restart_advice.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/membership/relatives.h"
 #include "analysis/reach/cause_text.h"
 #include "analysis/reach/misdirected.h"

@@ -4,7 +4,7 @@
 #include "analysis/health/availability.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/liveness.h"
-#include "analysis/maintenance/spare_replicas.h"
+#include "analysis/host/spare_replicas.h"
 #include "analysis/membership/lookalike.h"
 #include "analysis/membership/membership.h"
 #include "analysis/membership/relatives.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "analysis/failover/latest_failover.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/inventory/node_labels.h"

@@ -8,7 +8,7 @@
 #include "analysis/cluster/bus.h"
 #include "analysis/health/connect_advice.h"
 #include "analysis/health/down_since.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 
 #define PUT(text, ...) text_format(text, SENTENCE_BYTES, __VA_ARGS__)
 #define ADD(text, ...) text_append(text, SENTENCE_BYTES, __VA_ARGS__)

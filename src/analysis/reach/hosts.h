@@ -1,4 +1,4 @@
-/* Lists the hosts of a deployment (analysis/maintenance/host.h). Stale entries have no host. */
+/* Lists the hosts of a deployment (analysis/host/host.h). Stale entries have no host. */
 #ifndef REACH_HOSTS_H
 #define REACH_HOSTS_H
 

@@ -1,6 +1,6 @@
 #include "analysis/reach/own_link.h"
 
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/reach/edges.h"
 #include "base/number.h"
 #include "model/contact.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "analysis/failover/ranking.h"
-#include "analysis/maintenance/spare_replicas.h"
+#include "analysis/host/spare_replicas.h"
 #include "analysis/remedy/setting_names.h"
 #include "model/cluster/functions.h"
 #include "model/cluster/slots.h"

@@ -3,7 +3,7 @@
 #include "analysis/copies/copies.h"
 #include "analysis/health/liveness.h"
 #include "analysis/health/peer_report.h"
-#include "analysis/maintenance/spare_replicas.h"
+#include "analysis/host/spare_replicas.h"
 #include "analysis/membership/voters.h"
 #include "analysis/replication/obsolete.h"
 #include "base/number.h"

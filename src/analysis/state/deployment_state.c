@@ -3,7 +3,7 @@
 
 #include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/state/transition.h"
 #include "model/cluster/slots.h"
 

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/replication/obsolete.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/sentinel/sides.h"

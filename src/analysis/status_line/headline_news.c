@@ -6,7 +6,7 @@
 #include "base/clock.h"
 #include "analysis/clients/client_recovery.h"
 #include "analysis/health/prior_events.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 
 #define RECOVERED_MS 300000 /* how long a change of master stays in the status line */
 #define PAUSE_MS     1000

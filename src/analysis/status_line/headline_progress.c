@@ -1,8 +1,8 @@
 /* Statements about a server that loads, resyncs or rejoins without the operator's help, or is down as planned. */
 #include "analysis/status_line/headline_private.h"
 
-#include "analysis/maintenance/host.h"
-#include "analysis/maintenance/planned_stop.h"
+#include "analysis/host/host.h"
+#include "analysis/restart/planned_stop.h"
 #include "base/number.h"
 
 /* Returns the server whose progress is the verdict, or else one that is joining; or NULL. */

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "app/net/ambiguity.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "app/maintenance/gate_nodes.h"

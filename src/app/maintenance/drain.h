@@ -12,7 +12,7 @@
 #define MAINTENANCE_DRAIN_H
 
 #include "actions/action/action.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 
 struct app;
 

@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "model/host_names.h"
 #include "model/inventory/node_labels.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "model/short_names.h"
 
 static bool was_seen(const struct gate_nodes *nodes, uint32_t id)

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "analysis/health/liveness.h"
-#include "analysis/maintenance/host.h"
-#include "analysis/maintenance/planned_stop.h"
+#include "analysis/host/host.h"
+#include "analysis/restart/planned_stop.h"
 #include "analysis/maintenance/roll.h"
 #include "app/app.h"
 #include "app/history/history_store.h"

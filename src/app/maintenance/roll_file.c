@@ -15,7 +15,7 @@
 #include "base/text.h"
 #include "base/writer.h"
 #include "app/history/history_store.h"
-#include "model/maintenance/roll_goal.h"
+#include "model/restart/roll_goal.h"
 
 #define FILE_BYTES  (64 << 20)
 #define CLOSE_MS    2000

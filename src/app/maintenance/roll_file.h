@@ -1,5 +1,5 @@
 /* Stores the plan of a rolling restart in the state directory, so that it survives an exit of
- * redoubt. model/maintenance/roll_goal.h defines the file's lines. Lines are only appended, until a new
+ * redoubt. model/restart/roll_goal.h defines the file's lines. Lines are only appended, until a new
  * plan replaces the whole file. Several sessions of one user may share the file.
  *
  * A `struct roll_file` runs one background job at a time, so its reads and writes reach the disk in

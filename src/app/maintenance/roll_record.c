@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "analysis/maintenance/node_settings_compare.h"
+#include "analysis/restart/node_settings_compare.h"
 #include "analysis/state/server_state.h"
 
 #define FRESH_MS            2000 /* settings read longer ago do not replace saved settings */

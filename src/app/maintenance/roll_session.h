@@ -5,7 +5,7 @@
 #ifndef MAINTENANCE_ROLL_SESSION_H
 #define MAINTENANCE_ROLL_SESSION_H
 
-#include "model/maintenance/roll_goal.h"
+#include "model/restart/roll_goal.h"
 
 struct app;
 

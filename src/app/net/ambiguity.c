@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "base/text.h"
 
 static bool has_unknown_members(const struct model *m, const struct deployment *d)

@@ -10,7 +10,7 @@
 #include "model/server_kind.h"
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/fault_domains.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "analysis/membership/lookalike.h"
 #include "analysis/state/server_state.h"
 

@@ -8,7 +8,7 @@
 
 #include "analysis/failover/ranking.h"
 #include "analysis/maintenance/fault_domains.h"
-#include "analysis/maintenance/spare_replicas.h"
+#include "analysis/host/spare_replicas.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/inventory/node_labels.h"

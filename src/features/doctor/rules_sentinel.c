@@ -10,7 +10,7 @@
 #include "analysis/sentinel/faults.h"
 #include "model/sentinel/reconcile.h"
 #include "model/majority.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "model/server_timing.h"
 #include "model/address.h"
 

@@ -1,5 +1,5 @@
 /* The goal of a rolling restart in a key frame. */
-#include "model/maintenance/roll_goal.h"
+#include "model/restart/roll_goal.h"
 #include "io/recording/keyframe_fields.h"
 
 static const struct state_field fields_roll_mark[] = {

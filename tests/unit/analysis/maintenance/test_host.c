@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "tests/unit/helpers/actions.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "tests/unit/helpers/places.h"
 
 static struct host_verdict reboot_verdict(const struct world *w, const char *host)

@@ -5,7 +5,7 @@
 #include "tests/unit/helpers/findings.h"
 #include "tests/unit/helpers/told.h"
 
-#include "analysis/maintenance/node_settings_compare.h"
+#include "analysis/restart/node_settings_compare.h"
 #include "analysis/maintenance/restart_cost.h"
 #include "analysis/maintenance/upgrade_path.h"
 #include "io/redis/bus_secret.h"

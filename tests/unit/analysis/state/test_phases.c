@@ -5,7 +5,7 @@
 #include "analysis/health/suspicion.h"
 #include "analysis/maintenance/rejoin.h"
 #include "analysis/state/server_state.h"
-#include "model/maintenance/roll_goal.h"
+#include "model/restart/roll_goal.h"
 #include "base/text.h"
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/plan_steps.h"

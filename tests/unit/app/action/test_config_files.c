@@ -5,7 +5,7 @@
 #include "actions/membership/newcomer.h"
 #include "actions/plan/step_commands.h"
 #include "actions/setting/set_setting.h"
-#include "analysis/maintenance/restart_config.h"
+#include "analysis/restart/restart_config.h"
 #include "base/state_dir.h"
 #include "tests/unit/helpers/outage_seams.h"
 

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "app/cli/run_find.h"
 #include "app/cli/run_output.h"
 #include "tests/unit/helpers/candidates.h"

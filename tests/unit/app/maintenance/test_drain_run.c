@@ -1,5 +1,5 @@
 /* --drain, and the dashboard's :drain and :home. */
-#include "analysis/maintenance/planned_stop.h"
+#include "analysis/restart/planned_stop.h"
 #include "analysis/plan/plan.h"
 #include "analysis/status_line/headline.h"
 #include "app/cli/run.h"

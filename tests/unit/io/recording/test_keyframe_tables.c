@@ -8,7 +8,7 @@
 
 static struct buf headers(void)
 {
-	static const char *const names[] = { "base/endpoint.h", "model/endpoint/endpoint_facts.h", "model/endpoint/client_endpoint.h", "model/maintenance/roll_goal.h", "model/copies/data_set.h", "model/facts.h", "model/model.h",
+	static const char *const names[] = { "base/endpoint.h", "model/endpoint/endpoint_facts.h", "model/endpoint/client_endpoint.h", "model/restart/roll_goal.h", "model/copies/data_set.h", "model/facts.h", "model/model.h",
 					     "model/load/load_history.h", "model/events/event.h", "model/failover/failovers.h", "model/probe/probe.h", "model/lost_writes/lost_writes_facts.h", "model/lost_writes/lost_writes.h", "model/series.h", "model/streak.h", "model/health/pressure.h", "model/load/rates.h",
 					     "model/peaks.h", "model/store.h", "model/retired_targets.h", "model/plan/relation.h", "model/zone.h", "model/plan/answer.h", "model/replication/saved_role.h", "model/inventory/node_labels.h", "model/load/load.h",
 					     "model/node_settings.h", "io/recording/keyframe_fields_node.c", "model/clients/clients.h", "model/clients/command_traits.h", "model/load/slow_log_facts.h" };

@@ -1,4 +1,4 @@
-#include "analysis/maintenance/node_settings_compare.h"
+#include "analysis/restart/node_settings_compare.h"
 
 #include <string.h>
 

@@ -3,8 +3,8 @@
  * are usually there too. The evidence is the configured zones and the round-trip times. Without
  * evidence no replica is preferred.
  */
-#ifndef MAINTENANCE_NEARBY_H
-#define MAINTENANCE_NEARBY_H
+#ifndef HOST_NEARBY_H
+#define HOST_NEARBY_H
 
 #include "model/model.h"
 

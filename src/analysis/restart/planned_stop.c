@@ -1,9 +1,9 @@
-#include "analysis/maintenance/planned_stop.h"
+#include "analysis/restart/planned_stop.h"
 
 #include <string.h>
 
 #include "analysis/health/liveness.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "base/number.h"
 #include "base/span.h"
 #include "base/text.h"

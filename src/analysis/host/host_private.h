@@ -1,9 +1,9 @@
 /* Internal interface of the files that evaluate a host. */
-#ifndef MAINTENANCE_HOST_PRIVATE_H
-#define MAINTENANCE_HOST_PRIVATE_H
+#ifndef HOST_HOST_PRIVATE_H
+#define HOST_HOST_PRIVATE_H
 
 #include "analysis/failover/forecast.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 
 /* Adds n's own host names and addresses to out, without looking at other nodes. */
 void host_names_of(const struct node *n, struct host *out);

@@ -4,8 +4,8 @@
  * assumed to be on one machine, and a host name is equivalent to its address. A host label
  * (model/inventory/node_labels.h) overrides that. This is the only definition of a host.
  */
-#ifndef MAINTENANCE_HOST_H
-#define MAINTENANCE_HOST_H
+#ifndef HOST_HOST_H
+#define HOST_HOST_H
 
 #include "base/endpoint.h"
 #include "analysis/maintenance/stop_check.h"

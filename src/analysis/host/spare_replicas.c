@@ -1,11 +1,11 @@
-#include "analysis/maintenance/spare_replicas.h"
+#include "analysis/host/spare_replicas.h"
 
 #include <strings.h>
 
 #include "analysis/drift/resync_check.h"
 #include "analysis/failover/ranking.h"
 #include "analysis/maintenance/fault_domains.h"
-#include "analysis/maintenance/host.h"
+#include "analysis/host/host.h"
 #include "base/mem.h"
 #include "model/store.h"
 

@@ -1,7 +1,7 @@
 /* Compares a server's settings and ACL user names before and after a restart, and with those of the
  * other members. This is needed because no server reports which settings its file lacks. */
-#ifndef MAINTENANCE_NODE_SETTINGS_COMPARE_H
-#define MAINTENANCE_NODE_SETTINGS_COMPARE_H
+#ifndef RESTART_NODE_SETTINGS_COMPARE_H
+#define RESTART_NODE_SETTINGS_COMPARE_H
 
 #include "model/node_settings.h"
 

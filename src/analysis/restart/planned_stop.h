@@ -6,8 +6,8 @@
  *
  * A plan reaches the model as a line of roll_goal.h:   stop WHEN drain|roll|over BY
  */
-#ifndef MAINTENANCE_PLANNED_STOP_H
-#define MAINTENANCE_PLANNED_STOP_H
+#ifndef RESTART_PLANNED_STOP_H
+#define RESTART_PLANNED_STOP_H
 
 #include "analysis/state/expectation.h"
 #include "base/buf.h"

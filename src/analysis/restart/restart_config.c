@@ -1,4 +1,4 @@
-#include "analysis/maintenance/restart_config.h"
+#include "analysis/restart/restart_config.h"
 
 #include "analysis/drift/modules.h"
 #include "base/text.h"

@@ -1,4 +1,4 @@
-#include "analysis/maintenance/nearby.h"
+#include "analysis/host/nearby.h"
 
 #include <string.h>
 

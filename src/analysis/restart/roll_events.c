@@ -1,10 +1,10 @@
 /* Applies the plan lines of a rolling restart (roll_goal.h) to the model, and logs the changes. */
 #include <string.h>
 
-#include "analysis/maintenance/planned_stop.h"
+#include "analysis/restart/planned_stop.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/maintenance/roll_goal.h"
+#include "model/restart/roll_goal.h"
 #include "model/hooks.h"
 #include "model/store.h"
 

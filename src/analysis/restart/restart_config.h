@@ -2,8 +2,8 @@
  * Judges what a server's configuration makes of it at its next start. redoubt cannot read files or
  * command lines, so the evidence is INFO and the counters of commands since the server's start.
  */
-#ifndef MAINTENANCE_RESTART_CONFIG_H
-#define MAINTENANCE_RESTART_CONFIG_H
+#ifndef RESTART_RESTART_CONFIG_H
+#define RESTART_RESTART_CONFIG_H
 
 #include "model/model.h"
 #include "model/rewrite_policy.h"

@@ -20,8 +20,8 @@
  *
  * Times are ms since 1970, and "-" stands for an empty word.
  */
-#ifndef MAINTENANCE_ROLL_GOAL_H
-#define MAINTENANCE_ROLL_GOAL_H
+#ifndef RESTART_ROLL_GOAL_H
+#define RESTART_ROLL_GOAL_H
 
 #include "base/buf.h"
 #include "model/model.h"

@@ -2,8 +2,8 @@
  * Finds cluster masters without a replica, and spare nodes that could become their replica without
  * leaving another master with none. Also finds two replicas that should exchange their masters.
  */
-#ifndef MAINTENANCE_SPARE_REPLICAS_H
-#define MAINTENANCE_SPARE_REPLICAS_H
+#ifndef HOST_SPARE_REPLICAS_H
+#define HOST_SPARE_REPLICAS_H
 
 #include "model/model.h"
 

@@ -1,4 +1,4 @@
-#include "model/maintenance/roll_goal.h"
+#include "model/restart/roll_goal.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
