@@ -79,7 +79,6 @@ libviews_a_SOURCES += \
 	views/node/node.c \
 	views/node/node_copies.c \
 	views/node/node_facts.c \
-	views/node/node_host.c \
 	views/node/node_others.c \
 	views/node/node_own.c \
 	views/node/node_private.h \
@@ -104,9 +103,6 @@ libviews_a_SOURCES += \
 	views/replication/replication_private.h \
 	views/replication/replication_graphs.c \
 	views/replication/replication_words.c
-
-libviews_a_SOURCES += \
-	views/roll/roll.c views/roll/roll.h
 
 libviews_a_SOURCES += \
 	views/graph_marks.c views/graph_marks.h views/graph_span.h \

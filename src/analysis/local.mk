@@ -144,30 +144,6 @@ libanalysis_a_SOURCES += \
 	src/analysis/lost_writes/keepable.c src/analysis/lost_writes/keepable.h
 
 libanalysis_a_SOURCES += \
-	src/analysis/maintenance/fault_domains.c src/analysis/maintenance/fault_domains.h \
-	src/analysis/maintenance/rejoin.c src/analysis/maintenance/rejoin.h \
-	src/analysis/maintenance/rejoin_format.c \
-	src/analysis/maintenance/rejoin_private.h \
-	src/analysis/maintenance/rejoin_sentinel.c \
-	src/analysis/maintenance/restart_cost.c src/analysis/maintenance/restart_cost.h \
-	src/analysis/maintenance/roll.c src/analysis/maintenance/roll.h \
-	src/analysis/maintenance/roll_advice.c \
-	src/analysis/maintenance/roll_command.c \
-	src/analysis/maintenance/roll_format.c \
-	src/analysis/maintenance/roll_next.c \
-	src/analysis/maintenance/roll_order.c \
-	src/analysis/maintenance/roll_peers.c src/analysis/maintenance/roll_peers.h \
-	src/analysis/maintenance/roll_private.h \
-	src/analysis/maintenance/roll_settings.c \
-	src/analysis/maintenance/staleness.c src/analysis/maintenance/staleness.h \
-	src/analysis/maintenance/stop_check.c src/analysis/maintenance/stop_check.h \
-	src/analysis/maintenance/stop_copies.c \
-	src/analysis/maintenance/stop_private.h \
-	src/analysis/maintenance/stop_server.c \
-	src/analysis/maintenance/stop_votes.c \
-	src/analysis/maintenance/upgrade_path.c src/analysis/maintenance/upgrade_path.h
-
-libanalysis_a_SOURCES += \
 	src/analysis/plan/plan.c \
 	src/analysis/plan/plan.h \
 	src/analysis/plan/plan_backup.c \
@@ -280,7 +256,6 @@ libanalysis_a_SOURCES += \
 
 libanalysis_a_SOURCES += \
 	src/analysis/host/host.c src/analysis/host/host.h \
-	src/analysis/host/host_private.h \
 	src/analysis/host/host_switchovers.c \
 	src/analysis/host/nearby.c src/analysis/host/nearby.h \
 	src/analysis/host/spare_replicas.c src/analysis/host/spare_replicas.h
@@ -290,3 +265,6 @@ libanalysis_a_SOURCES += \
 	src/analysis/restart/planned_stop.c src/analysis/restart/planned_stop.h \
 	src/analysis/restart/restart_config.c src/analysis/restart/restart_config.h \
 	src/analysis/restart/roll_events.c
+
+libanalysis_a_SOURCES += \
+	src/analysis/host/host_switchovers.h

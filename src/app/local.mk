@@ -36,16 +36,11 @@ libapp_a_SOURCES += \
 	src/app/cli/run_basic.c \
 	src/app/cli/run_commands.h \
 	src/app/cli/run_confirm.c src/app/cli/run_confirm.h \
-	src/app/cli/run_drain.c \
 	src/app/cli/run_find.c src/app/cli/run_find.h \
-	src/app/cli/run_gate.c src/app/cli/run_gate.h \
 	src/app/cli/run_lost_writes.c src/app/cli/run_lost_writes.h \
-	src/app/cli/run_ok_to_stop.c \
 	src/app/cli/run_output.c src/app/cli/run_output.h \
 	src/app/cli/run_repair.c \
-	src/app/cli/run_roll.c src/app/cli/run_roll.h \
 	src/app/cli/run_switchover.c \
-	src/app/cli/run_wait_ready.c \
 	src/app/cli/serve.c src/app/cli/serve.h \
 	src/app/cli/snapshot_wait.c src/app/cli/snapshot_wait.h
 
@@ -93,17 +88,6 @@ libapp_a_SOURCES += \
 	src/app/lost_writes/write_list.c src/app/lost_writes/write_list.h \
 	src/app/lost_writes/write_set.c src/app/lost_writes/write_set.h \
 	src/app/lost_writes/write_store.c src/app/lost_writes/write_store.h
-
-libapp_a_SOURCES += \
-	src/app/maintenance/drain.c src/app/maintenance/drain.h \
-	src/app/maintenance/drain_dialog.c \
-	src/app/maintenance/drain_plan.c \
-	src/app/maintenance/drain_private.h \
-	src/app/maintenance/gate_nodes.c src/app/maintenance/gate_nodes.h \
-	src/app/maintenance/planned_stops.c src/app/maintenance/planned_stops.h \
-	src/app/maintenance/roll_file.c src/app/maintenance/roll_file.h \
-	src/app/maintenance/roll_record.c src/app/maintenance/roll_record.h \
-	src/app/maintenance/roll_session.c src/app/maintenance/roll_session.h
 
 libapp_a_SOURCES += \
 	src/app/net/ambiguity.c src/app/net/ambiguity.h \

@@ -6,3 +6,4 @@ include src/features/memkeys/local.mk
 include src/features/reports/local.mk
 include src/features/server_logs/local.mk
 include src/features/doctor/local.mk
+include src/features/maintenance/local.mk

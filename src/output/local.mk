@@ -9,16 +9,13 @@ liboutput_a_SOURCES = \
 	src/output/output_plan.c src/output/output_plan.h \
 	src/output/output_causes.c src/output/output_causes.h \
 	src/output/output_copies.c src/output/output_copies.h \
-	src/output/output_domains.c src/output/output_domains.h \
 	src/output/output_endpoints.c src/output/output_endpoints.h \
 	src/output/output_failovers.c src/output/output_failovers.h \
-	src/output/output_gate.c src/output/output_gate.h \
 	src/output/output_info.h \
 	src/output/output_json.c \
 	src/output/output_load.c src/output/output_load.h \
 	src/output/output_metrics.c src/output/output_metrics.h \
 	src/output/output_metrics_servers.c src/output/output_metrics_servers.h \
-	src/output/output_roll.c src/output/output_roll.h \
 	src/output/output_text.c \
 	src/output/output_values.c src/output/output_values.h \
 	src/output/output_verdicts.c src/output/output_verdicts.h \

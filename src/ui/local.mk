@@ -15,7 +15,6 @@ libui_a_SOURCES = \
 	src/ui/ui_answer.c \
 	src/ui/ui_members.c src/ui/ui_members.h \
 	src/ui/ui_dialog.c src/ui/ui_dialog.h \
-	src/ui/ui_drain.c \
 	src/ui/ui_give_back.c \
 	src/ui/ui_keep_writes.c src/ui/ui_keep_writes.h \
 	src/ui/ui_help.c src/ui/ui_help.h \
@@ -36,7 +35,6 @@ libui_a_SOURCES = \
 	src/ui/ui_replay.c src/ui/ui_replay.h \
 	src/ui/ui_remedies.c src/ui/ui_remedies.h \
 	src/ui/ui_replies.c src/ui/ui_replies.h \
-	src/ui/ui_roll.c src/ui/ui_roll.h \
 	src/ui/ui_screens.c \
 	src/ui/ui_selection.c \
 	src/ui/ui_step.c src/ui/ui_step.h \

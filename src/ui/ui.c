@@ -17,7 +17,7 @@
 #include "analysis/status_line/discovery.h"
 #include "views/dashboard/vitals.h"
 #include "views/replies/replies.h"
-#include "views/roll/roll.h"
+#include "features/maintenance/roll_view.h"
 
 #define DEMO_MUTED_FINDINGS "one-host" /* which is how the demo is meant to run */
 #define FRAME_MS         33   /* at most 30 frames a second */

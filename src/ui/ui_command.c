@@ -10,7 +10,7 @@
 #include "ui/ui_menu.h"
 #include "ui/ui_mouse.h"
 #include "ui/ui_private.h"
-#include "ui/ui_roll.h"
+#include "features/maintenance/ui_roll.h"
 #include "ui/ui_theme.h"
 #include "views/dashboard/trends.h"
 

@@ -15,7 +15,7 @@
 #include "ui/ui_menu.h"
 #include "ui/ui_offer.h"
 #include "ui/ui_private.h"
-#include "ui/ui_roll.h"
+#include "features/maintenance/ui_roll.h"
 #include "ui/ui_set.h"
 #include "ui/ui_theme.h"
 #include "ui/ui_words.h"

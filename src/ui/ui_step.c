@@ -7,7 +7,7 @@
 #include "analysis/copies/copies.h"
 #include "analysis/copies/kept_files.h"
 #include "analysis/failover/ranking.h"
-#include "analysis/maintenance/roll.h"
+#include "features/maintenance/roll.h"
 #include "analysis/remedy/leads.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/state/server_state.h"

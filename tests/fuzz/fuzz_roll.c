@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "analysis/maintenance/roll_peers.h"
+#include "features/maintenance/roll_peers.h"
 
 static void check_marks(const struct roll_goal *g)
 {

@@ -158,15 +158,15 @@ UNIT_TESTS += \
 	tests/unit/actions/lost_writes/test_rewrite \
 	tests/unit/actions/lost_writes/test_write_buffer \
 	tests/unit/actions/lost_writes/test_write_buffer_offsets \
-	tests/unit/analysis/maintenance/test_fault_domains \
-	tests/unit/analysis/maintenance/test_host \
+	tests/unit/features/maintenance/test_fault_domains \
+	tests/unit/features/maintenance/test_host \
 	tests/unit/analysis/host/test_nearby \
-	tests/unit/app/maintenance/test_one_verdict \
+	tests/unit/features/maintenance/test_one_verdict \
 	tests/unit/app/net/test_password_request \
-	tests/unit/analysis/maintenance/test_roll \
-	tests/unit/analysis/maintenance/test_stop_check \
+	tests/unit/features/maintenance/test_roll \
+	tests/unit/features/maintenance/test_stop_check \
 	tests/unit/analysis/host/test_switchover_targets \
-	tests/unit/analysis/maintenance/test_upgrade_path \
+	tests/unit/features/maintenance/test_upgrade_path \
 	tests/unit/model/test_contact \
 	tests/unit/model/plan/test_answer \
 	tests/unit/model/test_lookup \
@@ -253,8 +253,8 @@ UNIT_TESTS += \
 	tests/unit/app/switchover/test_journal_file \
 	tests/unit/app/action/test_config_files \
 	tests/unit/app/action/test_dashboard_run \
-	tests/unit/app/maintenance/test_drain_run \
-	tests/unit/app/maintenance/test_gates_run \
+	tests/unit/features/maintenance/test_drain_run \
+	tests/unit/features/maintenance/test_gates_run \
 	tests/unit/app/preflight/test_preflight_run \
 	tests/unit/app/test_sessions \
 	tests/unit/app/remedy/test_remedy_line \

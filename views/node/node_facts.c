@@ -9,7 +9,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/health/restart_advice.h"
 #include "model/server_kind.h"
-#include "analysis/maintenance/fault_domains.h"
+#include "features/maintenance/fault_domains.h"
 #include "views/node/node_private.h"
 #include "views/topology/topology.h"
 #include "analysis/state/server_state.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "analysis/maintenance/fault_domains.h"
+#include "features/maintenance/fault_domains.h"
 #include "base/hash.h"
 #include "base/mem.h"
 #include "base/port.h"

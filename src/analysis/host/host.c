@@ -11,7 +11,7 @@
 #include "analysis/failover/readiness_votes.h"
 #include "model/address.h"
 #include "model/inventory/node_labels.h"
-#include "analysis/host/host_private.h"
+#include "analysis/host/host_switchovers.h"
 #include "model/probe/probe.h"
 #include "model/short_names.h"
 #include "analysis/state/server_state.h"

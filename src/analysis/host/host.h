@@ -8,7 +8,7 @@
 #define HOST_HOST_H
 
 #include "base/endpoint.h"
-#include "analysis/maintenance/stop_check.h"
+#include "features/maintenance/stop_check.h"
 
 #define HOST_NAMES_MAX 8
 

@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "analysis/failover/successor.h"
 #include "analysis/health/health.h"
-#include "analysis/host/host_private.h"
+#include "analysis/host/host_switchovers.h"
 #include "analysis/failover/ranking.h"
 #include "model/replication/full_resync.h"
 

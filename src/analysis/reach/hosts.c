@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "analysis/health/health_checks.h"
-#include "analysis/maintenance/fault_domains.h"
+#include "features/maintenance/fault_domains.h"
 #include "analysis/replication/obsolete.h"
 #include "base/mem.h"
 #include "base/port.h"

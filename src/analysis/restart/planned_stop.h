@@ -2,7 +2,7 @@
  * A planned stop says that a server may go down on purpose: its host was drained, or a rolling
  * restart has reached it. While it is down, that is progress, for an hour at most. The plan is used
  * up once the server has been back. Only dashboards learn of such plans
- * (app/maintenance/planned_stops.h), so they change no other output.
+ * (features/maintenance/planned_stops.h), so they change no other output.
  *
  * A plan reaches the model as a line of roll_goal.h:   stop WHEN drain|roll|over BY
  */

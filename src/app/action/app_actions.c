@@ -12,7 +12,7 @@
 #include "app/alert/wanted_replicas.h"
 #include "app/app.h"
 #include "app/cli/run.h"
-#include "app/maintenance/drain.h"
+#include "features/maintenance/drain.h"
 #include "app/membership/newcomer_link.h"
 #include "app/preflight/preflight_run.h"
 #include "app/switchover/placeholder_replicas.h"

@@ -8,7 +8,7 @@
 #include "app/action/app_demotion.h"
 #include "app/app.h"
 #include "app/lost_writes/write_store.h"
-#include "app/maintenance/drain.h"
+#include "features/maintenance/drain.h"
 #include "app/switchover/supervisor.h"
 #include "base/clock.h"
 #include "base/text.h"

@@ -16,7 +16,7 @@
 #include "io/redis/client_list_parse.h"
 #include "io/redis/info.h"
 #include "io/redis/resp.h"
-#include "app/maintenance/drain.h"
+#include "features/maintenance/drain.h"
 
 #define TICK_S     0.01
 #define RENEWAL_S  (LOCK_EXPIRY_S / 6.)

@@ -11,7 +11,7 @@
 #include "base/text.h"
 #include "model/replication/full_resync.h"
 #include "io/net/link_route.h"
-#include "app/maintenance/drain.h"
+#include "features/maintenance/drain.h"
 #include "app/switchover/guard.h"
 #include "app/switchover/journal_scan.h"
 #include "app/switchover/recovery_run.h"

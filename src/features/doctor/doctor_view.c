@@ -11,7 +11,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "analysis/drift/differences.h"
-#include "analysis/maintenance/fault_domains.h"
+#include "features/maintenance/fault_domains.h"
 #include "tui/table.h"
 #include "views/labelled_lines.h"
 #include "views/parts.h"

@@ -6,8 +6,8 @@
 #include "tests/unit/helpers/plan_steps.h"
 
 #include "analysis/health/availability.h"
-#include "analysis/maintenance/fault_domains.h"
-#include "analysis/maintenance/rejoin_private.h"
+#include "features/maintenance/fault_domains.h"
+#include "features/maintenance/rejoin_private.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/repoint_plan.h"
 #include "model/address.h"

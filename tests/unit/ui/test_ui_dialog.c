@@ -6,7 +6,7 @@
 #include "tests/unit/helpers/places.h"
 #include "app/lost_writes/give_back.h"
 #include "app/lost_writes/write_store.h"
-#include "app/maintenance/drain.h"
+#include "features/maintenance/drain.h"
 #include "app/net/network.h"
 #include "ui/ui_private.h"
 

@@ -3,7 +3,7 @@
 
 #include "analysis/failover/successor.h"
 #include "analysis/health/suspicion.h"
-#include "analysis/maintenance/rejoin.h"
+#include "features/maintenance/rejoin.h"
 #include "analysis/state/server_state.h"
 #include "model/restart/roll_goal.h"
 #include "base/text.h"

@@ -4,7 +4,7 @@
 #include "tests/unit/helpers/actions.h"
 #include "app/app.h"
 #include "config/options.h"
-#include "app/maintenance/drain.h"
+#include "features/maintenance/drain.h"
 #include "app/net/network.h"
 #include "tests/unit/helpers/places.h"
 

@@ -16,7 +16,7 @@
 #include "config/options.h"
 #include "tests/unit/helpers/observe.h"
 #include "tests/unit/helpers/worlds.h"
-#include "app/maintenance/gate_nodes.h"
+#include "features/maintenance/gate_nodes.h"
 #include "app/recording/replay.h"
 
 /* --- the command line ----------------------------------------------------------------------- */

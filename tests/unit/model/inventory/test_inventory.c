@@ -3,7 +3,7 @@
 
 #include "model/inventory/apply_labels.h"
 #include "analysis/inventory/label_changes.h"
-#include "analysis/maintenance/fault_domains.h"
+#include "features/maintenance/fault_domains.h"
 #include "tests/unit/helpers/findings.h"
 
 static void set_label(void *w, uint32_t node_id, enum node_label label, const char *value)
