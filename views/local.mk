@@ -78,7 +78,7 @@ libviews_a_SOURCES += \
 libviews_a_SOURCES += \
 	views/node/node.c \
 	views/node/node_copies.c \
-	views/node/node_facts.c \
+	views/node/node_facts.c views/node/node_facts.h \
 	views/node/node_others.c \
 	views/node/node_own.c \
 	views/node/node_private.h \

@@ -255,16 +255,16 @@ libanalysis_a_SOURCES += \
 	src/analysis/status_line/headline_advice.c
 
 libanalysis_a_SOURCES += \
+	src/analysis/host/fault_domain.c src/analysis/host/fault_domain.h \
 	src/analysis/host/host.c src/analysis/host/host.h \
-	src/analysis/host/host_switchovers.c \
+	src/analysis/host/host_switchovers.c src/analysis/host/host_switchovers.h \
 	src/analysis/host/nearby.c src/analysis/host/nearby.h \
-	src/analysis/host/spare_replicas.c src/analysis/host/spare_replicas.h
+	src/analysis/host/spare_replicas.c src/analysis/host/spare_replicas.h \
+	src/analysis/host/zone.c src/analysis/host/zone.h
 
 libanalysis_a_SOURCES += \
 	src/analysis/restart/node_settings_compare.c src/analysis/restart/node_settings_compare.h \
 	src/analysis/restart/planned_stop.c src/analysis/restart/planned_stop.h \
+	src/analysis/restart/restart_command.c src/analysis/restart/restart_command.h \
 	src/analysis/restart/restart_config.c src/analysis/restart/restart_config.h \
 	src/analysis/restart/roll_events.c
-
-libanalysis_a_SOURCES += \
-	src/analysis/host/host_switchovers.h

@@ -20,7 +20,6 @@
 #include "app/output/wait_notice.h"
 
 struct detached_demotions;
-struct drain;
 struct give_back;
 struct journal_scan;
 struct write_store;
@@ -29,14 +28,13 @@ struct peer_poller;
 struct history_loader;
 struct ack_store;
 struct family_store;
-struct planned_stops;
+struct maintenance;
 struct role_store;
 struct history_store;
 struct prober;
 struct recorder;
 struct replay;
 struct file_save;
-struct roll_session;
 struct run;
 struct sampler;
 struct ui;
@@ -107,11 +105,9 @@ struct app {
 	struct target_fallback *fallback; /* NULL in a replay or a demo */
 	int64_t sentinel_due_ms;          /* net/default_target.h: when port 6379 should have led to one; 0: not awaited */
 	struct family_store *family_store; /* NULL: relations are not remembered */
-	struct planned_stops *planned_stops;
 	struct role_store *role_store; /* NULL: unsaved roles are not shared */
 	char unsaved_newcomer[ID_BYTES]; /* run id of a new replica that is no node yet; or "" */
-	struct drain *drain;           /* the last host that was emptied, or is being; NULL none */
-	struct roll_session *rolls;     /* of rolling restarts, a list; NULL none */
+	struct maintenance *maintenance;
 	struct write_store *write_store;         /* of old masters' writes; NULL: none are kept */
 	struct give_back *give_back;   /* those that somebody decides on, or that go back; NULL none */
 	struct control_socket *control_socket;   /* where --give-back and --lost-writes ask; NULL: they cannot */

@@ -10,17 +10,15 @@
 #include "app/action/app_advice.h"
 #include "app/action/detached_demotions.h"
 #include "app/action/role_store.h"
-#include "features/maintenance/planned_stops.h"
 #include "app/history/family_store.h"
 #include "app/alert/ack_store.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "app/cli/run_commands.h"
-#include "features/maintenance/run_gate.h"
-#include "features/maintenance/run_roll.h"
 #include "app/cli/serve.h"
 #include "app/client/client_process.h"
+#include "features/maintenance/maintenance.h"
 #include "io/endpoint/sampler.h"
 #include "app/hangup.h"
 #include "app/history/app_recordings.h"
@@ -31,8 +29,6 @@
 #include "app/lost_writes/peer_poller.h"
 #include "app/lost_writes/service_command.h"
 #include "app/lost_writes/write_store.h"
-#include "features/maintenance/drain.h"
-#include "features/maintenance/roll_session.h"
 #include "app/net/cli_call.h"
 #include "app/net/default_target.h"
 #include "app/net/name_lookups.h"
@@ -174,8 +170,7 @@ static void tick_world(struct app *app)
 	ack_store_tick(app->ack_store);
 	role_store_tick(app->role_store);
 	family_store_tick(app->family_store);
-	app_rolls_tick(app);
-	planned_stops_tick(app->planned_stops);
+	maintenance_tick(app);
 	write_store_tick(app->write_store);
 	give_back_tick(app);
 	control_socket_tick(app->control_socket);
@@ -348,6 +343,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	app->interval_ms = o->interval_ms;
 	app->log_stream.next_seq = app->events_stream.next_seq = 1;
 	name_operator(app);
+	app->maintenance = maintenance_new(app);
 	if (o->replay_file != NULL)
 		return start_replay(app);
 	app->model = model_new(subscribe ? EVENT_RING_DEFAULT : EVENT_RING_ONE_LOOK);
@@ -378,7 +374,6 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	app->name_lookups = name_lookups_new(app);
 	app->journals = journal_scan_new(app);
 	app->role_store = role_store_new(app);
-	app->planned_stops = planned_stops_new(app);
 	app->family_store = family_store_new(app);
 	if (o->mode == RUN_SCREEN && !app->demo)
 		app->detached_demotions = detached_demotions_new(app->loop);
@@ -423,11 +418,9 @@ static void app_stop(struct app *app)
 	ack_store_free(app->ack_store);
 	role_store_free(app->role_store);
 	app->role_store = NULL;
-	planned_stops_free(app->planned_stops);
-	app->planned_stops = NULL;
+	maintenance_free(app);
 	family_store_free(app->family_store);
 	app->family_store = NULL;
-	app_rolls_free(app);
 	inventory_watch_stop(app);
 	app_pump_events(app, true);
 	app_recordings_close(app);

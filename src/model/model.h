@@ -428,6 +428,7 @@ struct member_view {
 	int64_t at_ms;
 	struct listed_facts facts;
 };
+struct member_view *member_view_find(struct member_view *list, size_t count, uint32_t node_id); /* or NULL */
 
 /* Binding and other fields in which a Sentinel may stand alone: model/sentinel/agreement.h names them. */
 #define AGREEMENT_FIELDS_MAX 16

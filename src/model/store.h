@@ -184,7 +184,6 @@ void group_member_add(struct model *m, struct group *g, struct node *n);
 size_t member_view_place(const struct member_view *list, size_t count, uint32_t node_id);
 /* Returns the node's entry in the list, and inserts an empty one if necessary. */
 struct member_view *member_view_obtain(struct member_view **list, size_t *count, size_t *cap, uint32_t node_id);
-struct member_view *member_view_find(struct member_view *list, size_t count, uint32_t node_id); /* or NULL */
 /* Masters of a plain set that have become a set of their own. */
 void deployment_look_for_loners(struct model *m, struct deployment *d);
 /* Works out anew who follows whom and which node is in which group. Linear in the deployment. */

@@ -3,9 +3,10 @@
 #include <jansson.h>
 #include <stdlib.h>
 
+#include "features/maintenance/maintenance.h"
 #include "model/server_kind.h"
 #include "model/inventory/node_labels.h"
-#include "features/maintenance/fault_domains.h"
+#include "analysis/host/zone.h"
 #include "output/output.h"
 #include "base/mem.h"
 #include "output/output_alerts.h"
@@ -13,7 +14,6 @@
 #include "output/output_endpoints.h"
 #include "output/output_failovers.h"
 #include "features/doctor/doctor.h"
-#include "features/maintenance/output_domains.h"
 #include "output/output_info.h"
 #include "output/output_load.h"
 #include "output/output_values.h"

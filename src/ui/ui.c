@@ -1,4 +1,5 @@
 #include "features/doctor/doctor.h"
+#include "features/maintenance/maintenance.h"
 #include "features/memkeys/memkeys.h"
 #include "ui/ui.h"
 
@@ -17,7 +18,6 @@
 #include "analysis/status_line/discovery.h"
 #include "views/dashboard/vitals.h"
 #include "views/replies/replies.h"
-#include "features/maintenance/roll_view.h"
 
 #define DEMO_MUTED_FINDINGS "one-host" /* which is how the demo is meant to run */
 #define FRAME_MS         33   /* at most 30 frames a second */

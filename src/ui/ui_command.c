@@ -4,13 +4,13 @@
 
 #include "app/action/app_demotion.h"
 #include "app/demo/app_demo.h"
+#include "features/maintenance/maintenance.h"
 #include "features/memkeys/memkeys.h"
 #include "features/reports/reports.h"
 #include "ui/ui_cli.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_mouse.h"
 #include "ui/ui_private.h"
-#include "features/maintenance/ui_roll.h"
 #include "ui/ui_theme.h"
 #include "views/dashboard/trends.h"
 
@@ -392,10 +392,13 @@ static void take_key(struct ui *ui, uint32_t key)
 	}
 	enum command cmd = keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL);
 	/* While the history is being opened, the live keys still work, and so do those of the history that are free. */
-	if (cmd == CMD_NONE && ui->past_search != NULL)
+	if (cmd == CMD_NONE && ui->past_search != NULL) {
 		ui_history_command(ui, keymap_command(&ui->app->options->config.keys, key, true));
-	else if (!ui_roll_key(ui, key, cmd))
-		ui_command(ui, cmd);
+		return;
+	}
+	if (ui_roll_key(ui, key, cmd))
+		return;
+	ui_command(ui, cmd);
 }
 
 /* Whoever leaves the screen of events has seen them. */

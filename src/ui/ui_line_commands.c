@@ -7,6 +7,7 @@
 #include "app/demo/app_demo.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "features/maintenance/maintenance.h"
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
 #include "features/reports/reports.h"
@@ -15,7 +16,6 @@
 #include "ui/ui_menu.h"
 #include "ui/ui_offer.h"
 #include "ui/ui_private.h"
-#include "features/maintenance/ui_roll.h"
 #include "ui/ui_set.h"
 #include "ui/ui_theme.h"
 #include "ui/ui_words.h"
@@ -70,9 +70,10 @@ static void complete_screen(struct ui *ui, const char *typed, struct line_candid
 	char name[32];
 	(void)ui;
 	for (size_t i = 0; i < SCREEN_COUNT; i++) {
+		if (ui_screens[i].key == '\0')
+			continue;
 		lower_name(ui_screens[i].name, name, sizeof(name));
-		if (ui_screens[i].key != '\0')
-			line_candidates_add(out, name, typed, strlen(typed));
+		line_candidates_add(out, name, typed, strlen(typed));
 	}
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "features/maintenance/maintenance.h"
 #include "model/inventory/node_labels.h"
 #include "app/lost_writes/write_store.h"
 #include "base/mem.h"

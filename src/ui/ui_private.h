@@ -297,13 +297,6 @@ bool ui_copy_line(struct ui *ui, const char *line);
 bool ui_ack(struct ui *ui, const char *time, struct buf *err);
 void ui_ack_key(struct ui *ui, enum command cmd);
 
-/* --- ui_drain.c: masters are moved off a host, and home again --- */
-/* host "": the last one, else that of the selected node. False with the reason in err. */
-bool ui_drain_open(struct ui *ui, const char *host, struct buf *err);
-bool ui_drain_home(struct ui *ui, const char *host, struct buf *err);
-void ui_drain_complete(struct ui *ui, const char *typed, struct line_candidates *out);
-extern const struct dialog_kind drain_dialog;
-
 /* --- ui_answer.c: the operator's answers for the recovery plan --- */
 
 bool ui_answer_open(struct ui *ui, const char *argument, struct buf *err);

@@ -1,10 +1,10 @@
 /* Which screens there are, which is shown, and what has the focus. Keys, the dashboard's panes
  * and the views themselves all come from the table: a screen is one line here. */
 #include "features/doctor/doctor.h"
+#include "features/maintenance/maintenance.h"
 #include "features/memkeys/memkeys.h"
 #include "ui/ui_private.h"
 #include "views/replies/replies.h"
-#include "features/maintenance/roll_view.h"
 
 const struct ui_screen ui_screens[] = {
 	{ '1', CMD_SCREEN_1, "Dashboard", "Dash", NULL, false },
@@ -20,12 +20,12 @@ const struct ui_screen ui_screens[] = {
 	{ '\0', CMD_NONE, "Node", "Node", &node_view, true }, /* SCREEN_NODE: of the node in the context */
 	{ '\0', CMD_NONE, "Last failover", "Failover", &last_failover_view, true }, /* a pane alone */
 	{ '\0', CMD_NONE, "Trends", "Trends", &trends_view, true }, /* a pane alone */
-	{ '\0', CMD_NONE, "Rolling restart", "Roll", &roll_view, false }, /* SCREEN_ROLL */
-	{ '\0', CMD_NONE, "Hosts", "Hosts", &map_view, false }, /* SCREEN_MAP */
-	{ '!', CMD_PROBLEMS, "Problems", "Problems", &problems_view, true }, /* SCREEN_PROBLEMS */
-	{ '\0', CMD_NONE, "Replies", "Replies", &replies_view, false }, /* SCREEN_REPLIES */
-	{ '\0', CMD_NONE, "Memory", "Memory", &memkeys_view, false }, /* SCREEN_MEMKEYS */
-	{ 'L', CMD_SCREEN_LOAD, "Load", "Load", NULL, false }, /* SCREEN_LOAD, and its panes */
+	[SCREEN_ROLL] = { '\0', CMD_NONE, "Rolling restart", "Roll", &roll_view, false },
+	[SCREEN_MAP] = { '\0', CMD_NONE, "Hosts", "Hosts", &map_view, false },
+	[SCREEN_PROBLEMS] = { '!', CMD_PROBLEMS, "Problems", "Problems", &problems_view, true },
+	[SCREEN_REPLIES] = { '\0', CMD_NONE, "Replies", "Replies", &replies_view, false },
+	[SCREEN_MEMKEYS] = { '\0', CMD_NONE, "Memory", "Memory", &memkeys_view, false },
+	[SCREEN_LOAD] = { 'L', CMD_SCREEN_LOAD, "Load", "Load", NULL, false }, /* and its panes */
 	{ '\0', CMD_NONE, "Masters", "", &load_masters_view, false },
 	{ '\0', CMD_NONE, "Causes", "", &load_causes_view, false },
 	{ '\0', CMD_NONE, "Commands", "", &load_commands_view, false },

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "features/maintenance/maintenance_private.h"
 #include "model/endpoint/client_endpoint.h"
 #include "model/presence.h"
 #include "ui/ui_private.h"

@@ -8,8 +8,9 @@
 #include "base/text.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/health/restart_advice.h"
+#include "features/maintenance/maintenance.h"
 #include "model/server_kind.h"
-#include "features/maintenance/fault_domains.h"
+#include "analysis/host/zone.h"
 #include "views/node/node_private.h"
 #include "views/topology/topology.h"
 #include "analysis/state/server_state.h"
@@ -324,7 +325,7 @@ void node_facts_build(struct node_facts *f, const struct view_context *c, const 
 	}
 	add_link(f, c, n);
 	facts_add_others(f, c, n);
-	facts_add_host(f, c, n);
+	reboot_add_facts(f, c, n);
 	facts_add_own(f, c, n);
 	facts_add_copies(f, c, n);
 	use_names(f, c);

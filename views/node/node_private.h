@@ -3,6 +3,7 @@
 #define VIEWS_NODE_PRIVATE_H
 
 #include "base/units.h"
+#include "views/node/node_facts.h"
 #include "views/parts.h"
 #include "model/address.h"
 
@@ -68,17 +69,12 @@ void facts_add_others(struct node_facts *f, const struct view_context *c, const 
 void facts_add_own(struct node_facts *f, const struct view_context *c, const struct node *n);
 /* node_copies.c */
 void facts_add_copies(struct node_facts *f, const struct view_context *c, const struct node *n);
-/* node_host.c */
-void facts_add_host(struct node_facts *f, const struct view_context *c, const struct node *n);
 /* As the servers write them; returns out, or a literal for none. */
 const char *facts_sentinel_flags(uint32_t flags, char out[FACTS_FLAGS_BYTES]);
 enum style_role facts_sentinel_flags_style(uint32_t flags);
 
 /* --- what the parts say it with: node_facts.c --- */
-void facts_section(struct node_facts *f, const char *title);
-void facts_add(struct node_facts *f, const char *label, enum style_role role, const char *fmt, ...)
-    __attribute__((format(printf, 4, 5)));
-/* The same for a fact that has a rank other than RANK_OTHER. */
+/* As facts_add, for a fact that has a rank other than RANK_OTHER. */
 void facts_add_ranked(struct node_facts *f, enum fact_rank rank, const char *label, enum style_role role,
 		      const char *fmt, ...) __attribute__((format(printf, 5, 6)));
 void facts_add_id(struct node_facts *f, const char *label, const char *id);

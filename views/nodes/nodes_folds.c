@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "features/maintenance/fault_domains.h"
+#include "analysis/host/zone.h"
 #include "base/hash.h"
 #include "base/mem.h"
 #include "base/port.h"

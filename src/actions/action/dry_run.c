@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "analysis/failover/manual_failover.h"
-#include "analysis/host/host.h"
+#include "analysis/host/host_switchovers.h"
 #include "actions/plan/step_commands.h"
 #include "analysis/state/server_state.h"
 

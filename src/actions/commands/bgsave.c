@@ -8,7 +8,7 @@
 #include "actions/action/acl_probe.h"
 #include "actions/commands/nodes.h"
 #include "analysis/copies/copies.h"
-#include "analysis/host/host.h"
+#include "analysis/host/host_switchovers.h"
 #include "analysis/remedy/cli_name.h"
 #include "base/units.h"
 #include "base/text.h"

@@ -1,14 +1,13 @@
 /*
- * Describes a machine across all deployments: which nodes run on it, what happens without it, and
- * which of its masters can be switched over to another host. Nodes that announce the same host are
- * assumed to be on one machine, and a host name is equivalent to its address. A host label
+ * Describes a machine across all deployments. Nodes that announce the same host are assumed to be
+ * on one machine, and a host name is equivalent to its address. A host label
  * (model/inventory/node_labels.h) overrides that. This is the only definition of a host.
  */
 #ifndef HOST_HOST_H
 #define HOST_HOST_H
 
 #include "base/endpoint.h"
-#include "features/maintenance/stop_check.h"
+#include "model/model.h"
 
 #define HOST_NAMES_MAX 8
 
@@ -32,6 +31,8 @@ bool host_by_name(const struct model *m, const char *typed, struct host *out);
 const char *name_lookup_failure(const struct model *m, const char *typed);
 /* Looks up the host on which n runs. Call host_free on *out, even if the result is false. */
 bool host_of(const struct model *m, const struct node *n, struct host *out);
+/* Adds n's own host names and addresses to out, without looking at other nodes. */
+void host_names_of(const struct node *n, struct host *out);
 void host_free(struct host *h);
 bool host_has(const struct host *h, uint32_t node_id);
 bool host_has_name(const struct host *h, const char *name);
@@ -55,50 +56,5 @@ struct host_counts {
 };
 void host_count(const struct model *m, const struct host *h, int64_t now_ms,
 		struct host_counts *out);
-
-/* Whether the host can be rebooted now, according to stop_check_host. */
-struct host_verdict {
-	struct host_counts counts;
-	struct stop_verdict stop;
-	/* "yes", "yes, with less safety until it is back", "NO: 2 masters run here" */
-	char answer[80];
-};
-void host_check_reboot(const struct model *m, const struct host *h, int64_t now_ms,
-		       struct host_verdict *out);
-
-/* A planned switchover of a master on the host to a replica on another host. */
-struct host_switchover {
-	uint32_t deployment_id, group_id, from_id;
-	/* Node id of the replica to promote; 0: there is none, and `why` has the reason. */
-	uint32_t to_id;
-	/* Number of replicas, if all of them run on other hosts and any of them may be promoted;
-	 * else 0. */
-	size_t choices;
-	/* to_id was chosen because it is nearer to the master than an equally good replica. */
-	bool nearest;
-	/* The switchover is refused, because clients would lose keys or could not write to the new
-	 * master. */
-	bool worse;
-	char name[NAME_BYTES]; /* the group's name */
-	/* If to_id is 0, why no replica can be promoted. Otherwise the manual work that remains
-	 * after the switchover, or "". */
-	char why[SENTENCE_BYTES];
-};
-/*
- * Plans a switchover for each master on the host, and returns their number. The caller frees *out,
- * which is NULL if there are none.
- */
-size_t host_plan_switchovers(const struct model *m, const struct host *h, int64_t now_ms,
-			     struct host_switchover **out);
-/*
- * True if the replica can be promoted now without loss: it responds, its link is up, and it is not
- * in a full resync. Otherwise writes the reason.
- */
-bool host_replica_is_ready(const struct model *m, const struct node *n, char *why, size_t size);
-
-/* Returns the number of the host's nodes that are ready after a restart (rejoin.h). Describes the
- * first node that is not ready in the buffer `wait_text`. */
-size_t host_count_ready_nodes(const struct model *m, const struct host *h, char *wait_text,
-			      size_t size);
 
 #endif

@@ -1,4 +1,5 @@
-/* Chooses a replica on another host for each master of a host. */
+#include "analysis/host/host_switchovers.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -6,7 +7,6 @@
 #include "base/text.h"
 #include "analysis/failover/successor.h"
 #include "analysis/health/health.h"
-#include "analysis/host/host_switchovers.h"
 #include "analysis/failover/ranking.h"
 #include "model/replication/full_resync.h"
 

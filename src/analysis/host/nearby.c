@@ -4,7 +4,7 @@
 
 #include "base/text.h"
 #include "analysis/failover/distance.h"
-#include "features/maintenance/fault_domains.h"
+#include "analysis/host/zone.h"
 
 /* A zone shared with the master takes precedence over the measured round-trip time. */
 static enum distance distance_of(const struct model *m, const struct group *g, const struct node *n)

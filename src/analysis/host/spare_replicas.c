@@ -4,7 +4,7 @@
 
 #include "analysis/drift/resync_check.h"
 #include "analysis/failover/ranking.h"
-#include "features/maintenance/fault_domains.h"
+#include "analysis/host/zone.h"
 #include "analysis/host/host.h"
 #include "base/mem.h"
 #include "model/store.h"

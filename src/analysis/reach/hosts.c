@@ -4,7 +4,8 @@
 #include <string.h>
 
 #include "analysis/health/health_checks.h"
-#include "features/maintenance/fault_domains.h"
+#include "analysis/host/host.h"
+#include "analysis/host/zone.h"
 #include "analysis/replication/obsolete.h"
 #include "base/mem.h"
 #include "base/port.h"

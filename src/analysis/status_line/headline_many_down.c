@@ -6,7 +6,7 @@
 #include "model/cluster/slots.h"
 #include "base/number.h"
 #include "analysis/failover/manual_failover.h"
-#include "features/maintenance/fault_domains.h"
+#include "analysis/host/zone.h"
 #include "analysis/plan/plan.h"
 #include "analysis/replication/obsolete.h"
 #include "model/server_kind.h"

@@ -12,7 +12,6 @@
 #include "app/alert/wanted_replicas.h"
 #include "app/app.h"
 #include "app/cli/run.h"
-#include "features/maintenance/drain.h"
 #include "app/membership/newcomer_link.h"
 #include "app/preflight/preflight_run.h"
 #include "app/switchover/placeholder_replicas.h"
@@ -20,6 +19,7 @@
 #include "app/switchover/supervisor.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "features/maintenance/maintenance.h"
 
 #define MEMBER_POLL_MS        200
 #define SENTINEL_ALLOWANCE_MS 20000 /* a blocked name lookup, with the resolver's retries */

@@ -8,10 +8,10 @@
 #include "app/action/app_demotion.h"
 #include "app/app.h"
 #include "app/lost_writes/write_store.h"
-#include "features/maintenance/drain.h"
 #include "app/switchover/supervisor.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "features/maintenance/maintenance.h"
 
 #define LEAVE_ASKED_MS 5000 /* as long as the question is on the screen */
 
@@ -44,11 +44,12 @@ void app_actions_finish(struct app *app)
 /* Returns what quitting now would leave undone, or NULL. */
 static const char *quit_warning(const struct app *app)
 {
-	bool is_running = drain_is_moving(app);
+	bool is_running = false;
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *a = app->actions[i].action;
 		is_running |= app_action_is_running(a) && a->kind->changes;
 	}
+	is_running |= drain_is_moving(app);
 	if (is_running)
 		return "an action is running: q again quits; a switchover is then finished or "
 		       "rolled back";

@@ -11,7 +11,6 @@ int run_dump(struct app *app);
 int run_screen(struct app *app);
 int run_switchover(struct app *app);
 int run_repair(struct app *app);
-int run_drain(struct app *app);
 
 /* Returns the width of standard output; 0 if it is no terminal. */
 int terminal_columns(void);

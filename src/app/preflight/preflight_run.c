@@ -11,12 +11,12 @@
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
+#include "features/maintenance/maintenance.h"
 #include "io/net/link_route.h"
 #include "io/net/resolver.h"
 #include "io/redis/client_list_parse.h"
 #include "io/redis/info.h"
 #include "io/redis/resp.h"
-#include "features/maintenance/drain.h"
 
 #define TICK_S     0.01
 #define RENEWAL_S  (LOCK_EXPIRY_S / 6.)
@@ -291,7 +291,9 @@ int64_t preflight_limit_ms(const struct app *app)
 
 bool preflight_is_attended(const struct app *app)
 {
-	return app->ui && !drain_is_moving(app);
+	if (drain_is_moving(app))
+		return false;
+	return app->ui != NULL;
 }
 
 static void apply_time_limit(struct preflight_run *run, int64_t now_ms)

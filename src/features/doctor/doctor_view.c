@@ -1,6 +1,7 @@
 /* The Doctor screen: findings by severity, then the impact of losing each zone and host. Below them
  * are the explanation and advice for the selected row. */
 #include "features/doctor/doctor.h"
+#include "features/maintenance/maintenance.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -11,7 +12,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "analysis/drift/differences.h"
-#include "features/maintenance/fault_domains.h"
+#include "analysis/host/fault_domain.h"
 #include "tui/table.h"
 #include "views/labelled_lines.h"
 #include "views/parts.h"
@@ -104,8 +105,9 @@ static void add_domains(struct doctor_list *d, const struct view_context *c,
 	domains_free(d->domains, d->domain_count);
 	free(d->shown_domains);
 	d->domains = NULL;
-	d->domain_count =
-	    deployment ? fault_domains_of(c->model, deployment, c->now_ms, &d->domains) : 0;
+	d->domain_count = 0;
+	if (deployment)
+		d->domain_count = fault_domains_of(c->model, deployment, c->now_ms, &d->domains);
 	d->shown_domains = mem_alloc((d->domain_count + 1) * sizeof(*d->shown_domains));
 	d->shown_domain_count = 0;
 	for (size_t i = 0; d->domain_count > 1 && i < d->domain_count; i++) {
@@ -332,27 +334,6 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 	labelled_detail(&lines, "id", STYLE_DIM, f->rule->id);
 }
 
-/* A reboot affects the nodes of all deployments on the host. */
-static void draw_reboot(struct labelled_lines *lines, const struct view_context *c,
-			const struct fault_domain *d)
-{
-	const struct node *n = model_node(c->model, d->node_id);
-	struct host_verdict v;
-	struct host h;
-
-	if (!n)
-		return;
-	host_of(c->model, n, &h);
-	host_check_reboot(c->model, &h, c->now_ms, &v);
-	host_free(&h);
-	labelled_detail(lines, "reboot?", STYLE_STRONG, v.answer);
-	if (v.stop.count == 0)
-		return;
-	view_use_names(c, v.stop.reasons[0].text, sizeof(v.stop.reasons[0].text));
-	labelled_detail(lines, v.stop.answer == STOP_YES ? "check" : "because", STYLE_TEXT,
-			v.stop.reasons[0].text);
-}
-
 static void draw_domain(const struct pane *p, const struct view_context *c,
 			const struct fault_domain *d)
 {
@@ -367,8 +348,8 @@ static void draw_domain(const struct pane *p, const struct view_context *c,
 		labelled_detail(&lines, "on loss", STYLE_STRONG, fault_domain_impact(d));
 	for (size_t i = 0; (text = fault_domain_impact_at(d, i)); i++)
 		labelled_detail(&lines, i == 0 ? "on loss" : "", STYLE_STRONG, text);
-	if (!d->is_zone)
-		draw_reboot(&lines, c, d);
+	if (n)
+		reboot_draw(&lines, c, n);
 }
 
 static void doctor_draw(struct view *v, const struct view_context *c, const struct pane *p,

@@ -9,7 +9,7 @@
 #include "model/rewrite_policy.h"
 #include "model/server_kind.h"
 #include "model/inventory/node_labels.h"
-#include "features/maintenance/fault_domains.h"
+#include "analysis/host/zone.h"
 #include "analysis/host/host.h"
 #include "analysis/membership/lookalike.h"
 #include "analysis/state/server_state.h"

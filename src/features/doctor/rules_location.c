@@ -7,7 +7,7 @@
 #include <strings.h>
 
 #include "analysis/failover/ranking.h"
-#include "analysis/maintenance/fault_domains.h"
+#include "analysis/host/zone.h"
 #include "analysis/host/spare_replicas.h"
 #include "base/mem.h"
 #include "base/text.h"

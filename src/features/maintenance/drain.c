@@ -22,6 +22,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "app/cli/run.h"
+#include "features/maintenance/maintenance_private.h"
 #include "features/maintenance/run_gate.h"
 #include "features/maintenance/drain_private.h"
 #include "features/maintenance/planned_stops.h"
@@ -305,7 +306,7 @@ static void finish_drain(struct app *app, struct drain *d, enum drain_state stat
 		    : state == DRAIN_STOPPED ? ", then stopped"
 					     : "");
 	d->changed_ms = clock_mono_ms();
-	planned_stops_set_host(app->planned_stops, d->host,
+	planned_stops_set_host(app->maintenance->stops, d->host,
 			       !d->is_return && state == DRAIN_DONE && d->done == d->count);
 	drain_check_host_now(app);
 	app_notice(app, d->done == d->count && !is_partial ? HEALTH_OK : HEALTH_WARNING, "%s",
@@ -408,7 +409,7 @@ static void update_hold(const struct model *m, struct drain *d)
 
 const char *drain_hold_reason(const struct app *app, const struct action *a)
 {
-	const struct drain *d = app->drain;
+	const struct drain *d = drain_of(app);
 	for (size_t i = 0; d && d->hold[0] != '\0' && i < d->count; i++)
 		if (d->moves[i].action == a)
 			return d->hold;
@@ -449,9 +450,14 @@ static void advance_plan(struct app *app, struct drain *d)
 		finish_drain(app, d, is_complete ? DRAIN_DONE : DRAIN_STOPPED);
 }
 
+struct drain *drain_of(const struct app *app)
+{
+	return app->maintenance ? app->maintenance->drain : NULL;
+}
+
 bool drain_start(struct app *app)
 {
-	struct drain *d = app->drain;
+	struct drain *d = drain_of(app);
 	if (!d || d->state != DRAIN_PLANNED || d->movable == 0)
 		return false;
 	d->state = DRAIN_MOVING;
@@ -462,12 +468,12 @@ bool drain_start(struct app *app)
 void drain_stop(struct app *app)
 {
 	if (drain_is_moving(app))
-		app->drain->stopping = true;
+		drain_of(app)->stopping = true;
 }
 
 void drain_print_unfinished(const struct app *app)
 {
-	const struct drain *d = app->drain;
+	const struct drain *d = drain_of(app);
 	if (drain_is_moving(app) && app->options->mode == RUN_SCREEN)
 		fprintf(stderr, "redoubt: %zu of %zu %s moved %s %s, the others stay\n", d->done,
 			d->count, d->count == 1 ? "master was" : "masters were",
@@ -476,7 +482,7 @@ void drain_print_unfinished(const struct app *app)
 
 bool drain_is_moving(const struct app *app)
 {
-	return app->drain && app->drain->state == DRAIN_MOVING;
+	return drain_of(app) && drain_of(app)->state == DRAIN_MOVING;
 }
 
 /* d->busy prevents recursion: sending a command calls this function again. */
@@ -492,7 +498,7 @@ static void keep_logins(struct app *app, const struct drain *d)
 
 void drain_advance(struct app *app)
 {
-	struct drain *d = app->drain;
+	struct drain *d = drain_of(app);
 	if (!d || d->busy || app->replay)
 		return;
 	d->busy = true;
@@ -505,12 +511,13 @@ void drain_advance(struct app *app)
 
 void drain_free(struct app *app)
 {
-	if (!app->drain)
+	struct drain *d = drain_of(app);
+	if (!d)
 		return;
-	free(app->drain->moves);
-	free(app->drain->away);
-	free(app->drain);
-	app->drain = NULL;
+	free(d->moves);
+	free(d->away);
+	free(d);
+	app->maintenance->drain = NULL;
 }
 
 /* --- the host --------------------------------------------------------------------------------- */
@@ -581,13 +588,13 @@ static void request_verdict_data(struct app *app, const struct drain *d)
 
 void drain_check_host_now(struct app *app)
 {
-	app->drain->checked_ms = 0;
+	drain_of(app)->checked_ms = 0;
 	drain_check_host(app);
 }
 
 void drain_check_host(struct app *app)
 {
-	struct drain *d = app->drain;
+	struct drain *d = drain_of(app);
 	struct host h;
 	bool was_back = d->back;
 	if (d->checked_ms != 0 && clock_mono_ms() - d->checked_ms < HOST_CHECK_INTERVAL_MS)

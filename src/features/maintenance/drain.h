@@ -12,9 +12,9 @@
 #define MAINTENANCE_DRAIN_H
 
 #include "actions/action/action.h"
-#include "analysis/host/host.h"
-
-struct app;
+#include "analysis/host/host_switchovers.h"
+#include "features/maintenance/maintenance.h"
+#include "features/maintenance/reboot.h"
 
 enum drain_state {
 	DRAIN_PLANNED,
@@ -104,6 +104,8 @@ struct drain {
 	bool busy;
 };
 
+/* Returns the running or last drain, or NULL. */
+struct drain *drain_of(const struct app *app);
 /* Plans the switchovers that take all masters off the host, and sends nothing. Returns the plan,
  * even if no master can be moved. On failure, returns NULL with the reason in `why`. */
 struct drain *drain_open(struct app *app, const char *host, char *why, size_t size);
@@ -118,19 +120,10 @@ bool drain_start(struct app *app);
 /* True if masters remain on the host, and each of them only because a switchover would harm
  * clients: they would lose keys, or could not write to the new master. */
 bool drain_would_be_worse(const struct drain *d);
-/* Returns why action `a` must not pause writes yet, if it belongs to the drain; else NULL. */
-const char *drain_hold_reason(const struct app *app, const struct action *a);
 size_t drain_count_stage(const struct drain *d, enum drain_stage stage);
-/* Stops the drain. Cancels the overlapping switchovers that still wait, and finishes the others. */
-void drain_stop(struct app *app);
-bool drain_is_moving(const struct app *app);
-void drain_advance(struct app *app);
 /* Rechecks immediately whether the drained host can be rebooted or is back, instead of waiting for
  * the check that runs every second. */
 void drain_check_host_now(struct app *app);
-/* At exit, prints the progress of an unfinished drain to standard error. */
-void drain_print_unfinished(const struct app *app);
-void drain_free(struct app *app);
 /* Adds the warnings about the planned switchovers, which are also part of the dialog. */
 void drain_add_warnings(const struct app *app, struct sheet *s);
 /* Fills the drain's dialog with its current state. */

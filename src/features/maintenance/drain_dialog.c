@@ -207,7 +207,7 @@ static void describe_planned(const struct app *app, const struct drain_switchove
 		sheet_line_add(s, HEALTH_WARNING, "waits", "%s", switchover->text);
 	describe_doubts(app->model, switchover, s);
 	config_files_describe_planned(s, app->model, switchover->group_id,
-				      app->drain->files_choice);
+				      drain_of(app)->files_choice);
 	manager_warning_add(s, app->model, model_group(app->model, switchover->group_id));
 	if (app->ui)
 		manager_risk_add(s, app->model, model_group(app->model, switchover->group_id));
@@ -230,7 +230,7 @@ static void describe_uncompared(const struct model *m, const struct drain *d, st
 
 void drain_add_warnings(const struct app *app, struct sheet *s)
 {
-	const struct drain *d = app->drain;
+	const struct drain *d = drain_of(app);
 	for (size_t i = 0; d->state == DRAIN_PLANNED && i < d->count; i++)
 		if (d->moves[i].stage == MOVE_WAITS)
 			describe_planned(app, &d->moves[i], s);
@@ -246,7 +246,7 @@ void drain_add_warnings(const struct app *app, struct sheet *s)
 
 void drain_fill_dialog(const struct app *app, struct sheet *s)
 {
-	const struct drain *d = app->drain;
+	const struct drain *d = drain_of(app);
 	text_format(s->title, sizeof(s->title),
 		    d->is_return ? "Move masters back to %s" : "Move all masters off %s", d->host);
 	s->own_words = true;

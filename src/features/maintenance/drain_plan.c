@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "analysis/failover/forecast.h"
 #include "features/maintenance/drain_private.h"
+#include "features/maintenance/maintenance_private.h"
 
 /* --- the plan --------------------------------------------------------------------------------- */
 
@@ -165,7 +166,8 @@ static bool may_plan(const struct app *app, char *why, size_t size)
 	if (app->replay)
 		text_format(why, size, "no action is possible in a replay");
 	else if (drain_is_moving(app))
-		text_format(why, size, "%s is being drained: one host at a time", app->drain->host);
+		text_format(why, size, "%s is being drained: one host at a time",
+			    drain_of(app)->host);
 	else
 		return true;
 	return false;
@@ -181,14 +183,15 @@ static struct drain *new_drain(const char *host, size_t moves)
 
 static struct drain *install_drain(struct app *app, struct drain *d)
 {
-	if (app->drain) {
-		d->away = app->drain->away;
-		d->away_count = app->drain->away_count;
-		d->away_cap = app->drain->away_cap;
-		app->drain->away = NULL;
+	struct drain *last = drain_of(app);
+	if (last) {
+		d->away = last->away;
+		d->away_count = last->away_count;
+		d->away_cap = last->away_cap;
+		last->away = NULL;
 	}
 	drain_free(app);
-	app->drain = d;
+	app->maintenance->drain = d;
 	d->changed_ms = clock_mono_ms();
 	drain_check_host(app);
 	/* Nodes that are already down are not expected back after the reboot. */
@@ -199,17 +202,19 @@ static struct drain *install_drain(struct app *app, struct drain *d)
 size_t drain_count_moved(const struct app *app, const char *host)
 {
 	size_t count = 0;
-	for (size_t i = 0; app->drain && i < app->drain->away_count; i++)
-		count += strcmp(app->drain->away[i].host, host) == 0;
+	const struct drain *last = drain_of(app);
+	for (size_t i = 0; last && i < last->away_count; i++)
+		count += strcmp(last->away[i].host, host) == 0;
 	return count;
 }
 
 /* Returns the name that an earlier drain used for the host, else the host's main name. */
 static const char *known_name(const struct app *app, const struct host *h)
 {
-	for (size_t i = 0; app->drain && i < app->drain->away_count; i++)
-		if (host_has_name(h, app->drain->away[i].host))
-			return app->drain->away[i].host;
+	const struct drain *last = drain_of(app);
+	for (size_t i = 0; last && i < last->away_count; i++)
+		if (host_has_name(h, last->away[i].host))
+			return last->away[i].host;
 	return h->name;
 }
 
@@ -305,11 +310,11 @@ struct drain *drain_open_return(struct app *app, const char *host, char *why, si
 	struct drain *d = count > 0 ? new_drain(name, count) : NULL;
 	if (d)
 		d->is_return = true;
-	for (size_t i = 0; d && i < app->drain->away_count; i++) {
+	for (size_t i = 0; d && i < drain_of(app)->away_count; i++) {
 		struct host_switchover switchover;
-		if (strcmp(app->drain->away[i].host, d->host) != 0)
+		if (strcmp(drain_of(app)->away[i].host, d->host) != 0)
 			continue;
-		plan_return(app, &app->drain->away[i], &switchover);
+		plan_return(app, &drain_of(app)->away[i], &switchover);
 		add_switchover(app, d, &switchover);
 	}
 	if (d)

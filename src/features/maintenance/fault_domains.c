@@ -3,64 +3,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/address_pattern.h"
+#include "analysis/host/zone.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "features/maintenance/stop_check.h"
 #include "model/inventory/node_labels.h"
-#include "analysis/host/host_switchovers.h"
 #include "model/server_kind.h"
-
-/* --- zones ------------------------------------------------------------------------------------- */
-
-static bool zone_contains(const struct zone *z, const struct host *named)
-{
-	for (size_t i = 0; i < named->name_count; i++)
-		if (address_pattern_matches(z->pattern, named->names[i]))
-			return true;
-	return false;
-}
-
-static const char *zone_by_pattern(const struct model *m, const struct node *n)
-{
-	const struct deployment *d = model_deployment(m, n->deployment_id);
-	size_t count;
-	const struct zone *zones = model_zones(m, &count);
-	struct host named = {.count = 0};
-
-	if (!d || count == 0)
-		return NULL;
-	host_names_of(n, &named);
-	for (size_t i = 0; i < count; i++)
-		if (zones[i].profile == d->profile && zone_contains(&zones[i], &named))
-			return zones[i].name;
-	return NULL;
-}
-
-const char *zone_of(const struct model *m, const struct node *n)
-{
-	const char *zone = node_label(n, NODE_ZONE);
-
-	if (!zone)
-		zone = zone_by_pattern(m, n);
-	return zone || !n->info.availability_zone[0] ? zone : n->info.availability_zone;
-}
 
 /* --- impact of losing a fault domain ---------------------------------------------------------- */
 
-const char *fault_domain_impact_at(const struct fault_domain *d, size_t i)
-{
-	return i < STOP_REASONS_MAX ? d->effects[i] : NULL;
-}
-
-const char *fault_domain_impact(const struct fault_domain *d)
-{
-	const char *first = fault_domain_impact_at(d, 0);
-
-	if (first)
-		return first;
-	return d->counts.masters > 0 ? "its masters fail over" : "service continues without it";
-}
+_Static_assert(STOP_REASONS_MAX <= FAULT_DOMAIN_EFFECTS_MAX, "each reason becomes an effect");
 
 struct domains {
 	const struct model *m;
@@ -189,12 +142,4 @@ size_t fault_domains_of(const struct model *m, const struct deployment *d, int64
 	}
 	*out = all.items;
 	return all.count;
-}
-
-void domains_free(struct fault_domain *domains, size_t count)
-{
-	for (size_t i = 0; i < count; i++)
-		for (size_t k = 0; k < STOP_REASONS_MAX; k++)
-			free(domains[i].effects[k]);
-	free(domains);
 }

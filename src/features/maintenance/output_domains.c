@@ -1,6 +1,6 @@
-#include "features/maintenance/output_domains.h"
+/* Outputs, as JSON, what the loss of each host and each zone would cost. */
+#include "features/maintenance/maintenance.h"
 
-#include "features/maintenance/fault_domains.h"
 #include "output/output_values.h"
 
 static const char *loss_name(enum health loss)

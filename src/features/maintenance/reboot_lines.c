@@ -1,7 +1,11 @@
-/* The machine that a node runs on: can it be rebooted now? */
+/* Shows on the Node and Doctor screens whether a host can be rebooted now. */
+#include "features/maintenance/maintenance.h"
+
 #include "analysis/health/advice_check.h"
-#include "analysis/host/host.h"
-#include "views/node/node_private.h"
+#include "features/maintenance/reboot.h"
+#include "views/labelled_lines.h"
+#include "views/node/node_facts.h"
+#include "views/parts.h"
 
 #define REASONS_SHOWN 3 /* :drain lists all reasons */
 
@@ -15,7 +19,7 @@ static void add_reasons(struct node_facts *f, const struct stop_verdict *v)
 			  STYLE_TEXT, "%s", v->reasons[i].text);
 }
 
-void facts_add_host(struct node_facts *f, const struct view_context *c, const struct node *n)
+void reboot_add_facts(struct node_facts *f, const struct view_context *c, const struct node *n)
 {
 	struct host h;
 	struct host_verdict v;
@@ -36,4 +40,21 @@ void facts_add_host(struct node_facts *f, const struct view_context *c, const st
 		facts_add(f, "runs there", STYLE_TEXT, "%s", v.counts.text);
 	}
 	host_free(&h);
+}
+
+/* A reboot affects the nodes of all deployments on the host. */
+void reboot_draw(struct labelled_lines *lines, const struct view_context *c, const struct node *n)
+{
+	struct host_verdict v;
+	struct host h;
+
+	host_of(c->model, n, &h);
+	host_check_reboot(c->model, &h, c->now_ms, &v);
+	host_free(&h);
+	labelled_detail(lines, "reboot?", STYLE_STRONG, v.answer);
+	if (v.stop.count == 0)
+		return;
+	view_use_names(c, v.stop.reasons[0].text, sizeof(v.stop.reasons[0].text));
+	labelled_detail(lines, v.stop.answer == STOP_YES ? "check" : "because", STYLE_TEXT,
+			v.stop.reasons[0].text);
 }

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "analysis/health/peer_report.h"
-#include "model/store.h"
 #include "model/known_server.h"
 
 /* Sentinels ping each other every second. */

@@ -160,7 +160,5 @@ enum roll_command_kind { ROLL_OWN_COMMAND, ROLL_ON_HOST, ROLL_DELETES_POD };
 /* Writes the shell command that restarts the step, for the operator to copy (roll_command.c). */
 enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll_step *s,
 				    const char *restart_command, char out[static ROLL_TEXT_BYTES]);
-/* Appends the configured restart-command `at` for one server. */
-void restart_command_expand(struct buf *out, const char *at, const struct node *n);
 
 #endif

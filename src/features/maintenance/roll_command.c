@@ -3,56 +3,10 @@
 
 #include <string.h>
 
+#include "analysis/restart/restart_command.h"
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
 #include "analysis/host/host.h"
-
-#define SHELL_SAFE_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._:-"
-
-/* Replaces shell metacharacters with '_', because host names come from untrusted servers. */
-static void add_shell_safe(struct buf *out, const char *text, size_t len)
-{
-	for (size_t i = 0; i < len; i++)
-		buf_addch(out, strchr(SHELL_SAFE_CHARS, text[i]) && (i > 0 || text[i] != '-')
-				   ? text[i]
-				   : '_');
-}
-
-static const char *host_name(const struct node *n)
-{
-	return n->member && n->member->hostname[0] ? n->member->hostname : n->addr.host;
-}
-
-static void add_name(struct buf *out, const struct node *n)
-{
-	const char *host = host_name(n);
-	bool is_address = host == n->addr.host && endpoint_is_numeric(&n->addr);
-
-	add_shell_safe(out, host, is_address ? strlen(host) : strcspn(host, "."));
-}
-
-static bool skip_prefix(const char **at, const char *word)
-{
-	bool matches = strncmp(*at, word, strlen(word)) == 0;
-
-	*at += matches ? strlen(word) : 0;
-	return matches;
-}
-
-void restart_command_expand(struct buf *out, const char *at, const struct node *n)
-{
-	while (*at != '\0')
-		if (skip_prefix(&at, "{host}"))
-			add_shell_safe(out, n->addr.host, strlen(n->addr.host));
-		else if (skip_prefix(&at, "{port}"))
-			buf_addf(out, "%u", n->addr.port);
-		else if (skip_prefix(&at, "{name}"))
-			add_name(out, n);
-		else if (skip_prefix(&at, "{kind}"))
-			buf_addstr(out, n->is_sentinel ? "sentinel" : "server");
-		else
-			buf_addch(out, *at++);
-}
 
 /* Returns the namespace in a StatefulSet pod's name, POD.SERVICE.NAMESPACE.svc[.DOMAIN]; NULL for
  * any other name. */
@@ -62,7 +16,7 @@ static const char *pod_namespace(const char *host)
 
 	at = at ? strchr(at + 1, '.') : NULL;
 	end = at ? strchr(at + 1, '.') : NULL;
-	return end && skip_prefix(&end, ".svc") && (*end == '\0' || *end == '.') ? at + 1 : NULL;
+	return end && (strcmp(end, ".svc") == 0 || text_starts_with(end, ".svc.")) ? at + 1 : NULL;
 }
 
 /* Fedora and RHEL, recognized by their kernel version, name the systemd unit without "-server". */
@@ -113,7 +67,7 @@ enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll
 				    const char *restart_command, char out[static ROLL_TEXT_BYTES])
 {
 	const struct node *n = s->members->node;
-	const char *pod_ns = pod_namespace(host_name(n));
+	const char *pod_ns = pod_namespace(restart_command_host(n));
 	/* A command with {port} restarts one process, so it does not suit a host-by-host plan. */
 	bool is_own =
 	    restart_command && !(p->goal->by_hosts && text_contains(restart_command, "{port}"));
@@ -135,7 +89,7 @@ enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll
 			if (needs_own_command(s, i))
 				restart_command_expand(&text, " {name}", s->members[i].node);
 		buf_addstr(&text, " -n ");
-		add_shell_safe(&text, pod_ns, strcspn(pod_ns, "."));
+		restart_command_add_safe(&text, pod_ns, strcspn(pod_ns, "."));
 	} else if (p->goal->by_hosts) {
 		buf_addstr(&text, "systemctl reboot");
 	} else {

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "features/maintenance/maintenance_private.h"
 #include "features/maintenance/run_gate.h"
 #include "features/maintenance/planned_stops.h"
 #include "features/maintenance/roll_file.h"
@@ -45,7 +46,7 @@ static const char save_failed_text[] = "the plan is not kept";
 
 static struct roll_session *find_session(const struct app *app, uint32_t deployment_id)
 {
-	struct roll_session *session = app->rolls;
+	struct roll_session *session = app->maintenance->rolls;
 
 	while (session && session->deployment_id != deployment_id)
 		session = session->next;
@@ -66,11 +67,11 @@ static struct roll_session *find_or_add_session(struct app *app, uint32_t deploy
 	if (session)
 		return session;
 	session = mem_alloc(sizeof(*session));
-	*session = (struct roll_session){.next = app->rolls,
+	*session = (struct roll_session){.next = app->maintenance->rolls,
 					 .app = app,
 					 .deployment_id = deployment_id,
 					 .file = roll_file_new(app->loop)};
-	app->rolls = session;
+	app->maintenance->rolls = session;
 	return session;
 }
 
@@ -141,7 +142,7 @@ static void record_progress(struct app *app, struct roll_session *session, bool 
 
 	roll_record_facts(plan, session->watched_ms, is_start, &lines);
 	request_node_lists(app, plan);
-	planned_stops_follow_roll(app->planned_stops, d, plan);
+	planned_stops_follow_roll(app->maintenance->stops, d, plan);
 	roll_plan_free(plan);
 	apply_and_save(app, session, buf_str(&lines));
 	buf_free(&lines);
@@ -356,7 +357,7 @@ bool app_roll_end(struct app *app, uint32_t deployment_id)
 		return false;
 	session = session ? session : open_session(app, d);
 	had_plan = d->roll;
-	planned_stops_follow_roll(app->planned_stops, d, NULL);
+	planned_stops_follow_roll(app->maintenance->stops, d, NULL);
 	apply_to_model(app, session, ROLL_LINE_END, true);
 	if (session->is_saved)
 		roll_file_remove(session->file);
@@ -391,17 +392,18 @@ static void tick_session(struct app *app, struct roll_session *session)
 
 void app_rolls_tick(struct app *app)
 {
-	for (struct roll_session *session = app->rolls; session; session = session->next)
+	for (struct roll_session *session = app->maintenance->rolls; session;
+	     session = session->next)
 		if (session->is_open && clock_mono_ms() - session->ticked_ms >= TICK_INTERVAL_MS)
 			tick_session(app, session);
 }
 
 void app_rolls_free(struct app *app)
 {
-	while (app->rolls) {
-		struct roll_session *session = app->rolls;
+	while (app->maintenance->rolls) {
+		struct roll_session *session = app->maintenance->rolls;
 
-		app->rolls = session->next;
+		app->maintenance->rolls = session->next;
 		clear_client_name(app, session);
 		roll_file_free(session->file);
 		free(session->argument);

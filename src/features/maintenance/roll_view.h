@@ -2,10 +2,8 @@
 #ifndef MAINTENANCE_ROLL_VIEW_H
 #define MAINTENANCE_ROLL_VIEW_H
 
+#include "features/maintenance/maintenance.h"
 #include "model/restart/roll_goal.h"
-#include "views/view.h"
-
-extern const struct view_ops roll_view;
 
 /* Makes the view show the plan for `goal` instead of the deployment's own rolling restart. This is
  * for replays, in which no rolling restart can be started. A NULL goal ends the preview. */
@@ -13,7 +11,5 @@ void roll_view_preview(struct view *v, uint32_t deployment_id, const struct roll
 /* Returns the identifiers (roll_key) of the nodes in the selected step, each followed by a space.
  * Returns "" if the selected row is not a step, or the step is done. */
 const char *roll_view_selected(const struct view *v, bool *is_skipped);
-/* Draws the keyboard hints of the rolling-restart screen in the footer. */
-void roll_footer_draw(const struct view *v, const struct view_context *c, const struct pane *p);
 
 #endif

@@ -1,5 +1,5 @@
-/* --drain: switches over all masters of a host, using src/features/maintenance/drain.c. */
-#include "app/cli/run_commands.h"
+/* --drain: switches over all masters of a host, using drain.h. */
+#include "features/maintenance/maintenance_private.h"
 
 #include <stdlib.h>
 
@@ -215,7 +215,7 @@ static int print_result(struct run *r, const struct drain *d)
 			run_print(r, RUN_WARNING, 0, v->reasons[i].text);
 	/* The exit status decides whether a script stops the host, whatever was moved. */
 	if (d->count == 0 ? status_of(r, d) == 0 : d->done > 0 && status_of(r, d) != 0)
-		planned_stops_set_host(r->app->planned_stops, d->host, d->count == 0);
+		planned_stops_set_host(r->app->maintenance->stops, d->host, d->count == 0);
 	return run_end(r, status_of(r, d), 0, text);
 }
 

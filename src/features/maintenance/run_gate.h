@@ -8,11 +8,6 @@
 
 enum gate_status { GATE_YES, GATE_LESS_SAFE, GATE_NO, GATE_UNKNOWN };
 
-/* Runs --ok-to-stop, and returns the exit status. */
-int run_ok_to_stop(struct app *app);
-/* Runs --wait-ready, and returns the exit status. */
-int run_wait_ready(struct app *app);
-
 /* Does the initial polling, in place of app_settle: discovers all nodes and reads their settings.
  * Then polls for some more seconds while replies are missing that could prove a node ready. */
 void gate_poll(struct app *app);

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "features/maintenance/gate_nodes.h"
+#include "features/maintenance/maintenance.h"
 #include "features/maintenance/output_gate.h"
 
 static void set_unknown(struct stop_verdict *v, const char *start, const char *rest)

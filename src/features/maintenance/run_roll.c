@@ -1,4 +1,6 @@
-#include "features/maintenance/run_roll.h"
+/* --roll: prints the plan of a rolling restart. It stores nothing, and sends nothing that changes
+ * a server. */
+#include "features/maintenance/maintenance.h"
 
 #include "app/app.h"
 #include "base/clock.h"

@@ -4,6 +4,7 @@
 #include "app/net/ambiguity.h"
 #include "base/clock.h"
 #include "features/maintenance/gate_nodes.h"
+#include "features/maintenance/maintenance.h"
 #include "features/maintenance/output_gate.h"
 
 #define WITHIN_DEFAULT_MS 900000

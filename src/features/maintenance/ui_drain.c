@@ -1,7 +1,8 @@
-/* Controls the drain dialog. src/features/maintenance/drain.c runs the drain, and drain_dialog.c writes
- * the text. Closing the dialog does not stop the drain. */
+/* Controls the drain dialog. drain.c runs the drain, and drain_dialog.c writes the text.
+ * Closing the dialog does not stop the drain. */
 #include <string.h>
 
+#include "features/maintenance/maintenance_private.h"
 #include "model/inventory/node_labels.h"
 #include "features/maintenance/drain.h"
 #include "app/net/ambiguity.h"
@@ -20,7 +21,7 @@ static void open_dialog(struct ui *ui)
  * this host and is still running or has left no master there. */
 static bool reuses_last_drain(const struct app *app, const char *host)
 {
-	const struct drain *d = app->drain;
+	const struct drain *d = drain_of(app);
 	struct host h;
 	if (!d || host[0] == '\0' || d->state == DRAIN_PLANNED)
 		return d && d->state != DRAIN_PLANNED;
@@ -74,7 +75,7 @@ bool ui_drain_open(struct ui *ui, const char *host, struct buf *err)
 bool ui_drain_home(struct ui *ui, const char *host, struct buf *err)
 {
 	char why[SENTENCE_BYTES];
-	const struct drain *last = ui->app->drain;
+	const struct drain *last = drain_of(ui->app);
 	if (!drain_open_return(ui->app, host[0] || !last ? full_host(ui, host) : last->host, why,
 			       sizeof(why))) {
 		buf_addstr(err, why);
@@ -120,7 +121,7 @@ static void open_return(struct ui *ui)
 {
 	struct buf err = BUF_INIT;
 
-	if (!ui_drain_home(ui, ui->app->drain->host, &err))
+	if (!ui_drain_home(ui, drain_of(ui->app)->host, &err))
 		app_notice(ui->app, HEALTH_UNKNOWN, "%s", buf_str(&err));
 	buf_free(&err);
 }
@@ -132,7 +133,7 @@ static void toggle_rewrite(struct ui *ui)
 
 	if (!s->files_key)
 		return;
-	ui->app->drain->files_choice = s->files_choice;
+	drain_of(ui->app)->files_choice = s->files_choice;
 	s->outcome[0] = '\0';
 	drain_fill_dialog(ui->app, s);
 }
@@ -140,7 +141,7 @@ static void toggle_rewrite(struct ui *ui)
 static bool handle_key(struct ui *ui, uint32_t key)
 {
 	const struct sheet *s = &ui->dialog.shown;
-	struct drain *d = ui->app->drain;
+	struct drain *d = drain_of(ui->app);
 
 	if (s->state == SHEET_CONFIRM && key != (KEYC_CTRL | 'f'))
 		return false;

@@ -1,4 +1,6 @@
-#include "features/maintenance/ui_roll.h"
+/* Handles `:roll` and the keys of the rolling-restart screen. roll_view.c draws the screen, and
+ * roll_session.c stores the plan. */
+#include "features/maintenance/maintenance.h"
 
 #include <string.h>
 

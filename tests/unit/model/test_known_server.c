@@ -6,7 +6,7 @@
 #include "tests/unit/helpers/plan_steps.h"
 
 #include "analysis/health/availability.h"
-#include "features/maintenance/fault_domains.h"
+#include "analysis/host/zone.h"
 #include "features/maintenance/rejoin_private.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/repoint_plan.h"

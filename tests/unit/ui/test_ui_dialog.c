@@ -3,6 +3,7 @@
 
 #include <time.h>
 
+#include "features/maintenance/maintenance_private.h"
 #include "tests/unit/helpers/places.h"
 #include "app/lost_writes/give_back.h"
 #include "app/lost_writes/write_store.h"
@@ -47,12 +48,15 @@ static bool action_is_confirmed(void)
 
 static void open_drain(void)
 {
+	static struct maintenance maintenance;
+
+	app.maintenance = &maintenance;
 	assert_true(ui_drain_open(app.ui, B, &err));
 }
 
 static bool drain_is_confirmed(void)
 {
-	return app.drain->state != DRAIN_PLANNED;
+	return drain_of(&app)->state != DRAIN_PLANNED;
 }
 
 static void open_give_back(void)

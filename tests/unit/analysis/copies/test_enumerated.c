@@ -2,7 +2,7 @@
 #include "actions/action/action.h"
 #include "actions/failover/failover.h"
 #include "analysis/failover/ranking.h"
-#include "analysis/host/host.h"
+#include "analysis/host/host_switchovers.h"
 #include "analysis/plan/plan.h"
 #include "analysis/replication/data_loss.h"
 #include "tests/unit/helpers/outage.h"

@@ -4,7 +4,7 @@
 #include "actions/action/action.h"
 #include "analysis/failover/ranking.h"
 #include "analysis/failover/readiness.h"
-#include "analysis/host/host.h"
+#include "analysis/host/host_switchovers.h"
 #include "analysis/replication/data_loss.h"
 #include "model/inventory/node_labels.h"
 #include "tests/unit/helpers/outage.h"

@@ -6,7 +6,7 @@
 
 #include "tests/unit/helpers/actions.h"
 #include "tests/unit/helpers/candidates.h"
-#include "analysis/host/host.h"
+#include "analysis/host/host_switchovers.h"
 #include "tests/unit/helpers/places.h"
 
 #define SMALL                                                                                      \

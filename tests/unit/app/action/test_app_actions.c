@@ -1,6 +1,7 @@
 /* Tests the checks that the application makes before it runs an action. */
 #include "config.h"
 
+#include "features/maintenance/maintenance_private.h"
 #include "tests/unit/helpers/actions.h"
 #include "app/app.h"
 #include "config/options.h"
@@ -50,7 +51,9 @@ static void drain_distinguishes_worse_replica_from_no_replica(void **state)
 	struct settings settings = {.read_only = false};
 	const struct settings *all[] = {&settings};
 	struct network network = {.settings = all, .count = 1};
-	struct app app = {.options = &options, .model = w.m, .network = &network};
+	struct maintenance maintenance = {0};
+	struct app app = {
+	    .options = &options, .model = w.m, .network = &network, .maintenance = &maintenance};
 	const struct drain *d;
 	char why[200];
 

@@ -297,7 +297,7 @@ static void the_planned_replica_may_migrate_to_another_shard(void **state)
 	(void)state;
 	for (int has_other = 1; has_other >= 0; has_other--) {
 		struct app *app = plan_drain(KIND_CLUSTER, "the candidate has migrated")->app;
-		const struct drain_switchover *planned = app->drain->moves;
+		const struct drain_switchover *planned = drain_of(app)->moves;
 		int gone = planned->to.port == 7002 ? NEW : OTHER, left = gone == NEW ? OTHER : NEW;
 
 		outage_replicaof(&rig.o, gone, VOTER);

@@ -1,8 +1,9 @@
 /* Tests which nodes run on a host, where its masters can go, and whether it can be rebooted. */
 #include <stdlib.h>
 
+#include "analysis/host/host_switchovers.h"
 #include "tests/unit/helpers/actions.h"
-#include "analysis/host/host.h"
+#include "features/maintenance/reboot.h"
 #include "tests/unit/helpers/places.h"
 
 static struct host_verdict reboot_verdict(const struct world *w, const char *host)

@@ -6,6 +6,7 @@
 
 #include "app/app.h"
 #include "features/maintenance/drain.h"
+#include "features/maintenance/maintenance_private.h"
 #include "tests/unit/helpers/places.h"
 #include "features/maintenance/fault_domains.h"
 #include "features/maintenance/roll.h"
@@ -71,10 +72,11 @@ static bool drain_allows(const struct host_verdict *v)
 {
 	static struct app app;
 	static struct drain d;
+	static struct maintenance maintenance = {.drain = &d};
 	static struct sheet sheet;
 
 	d = (struct drain){.state = DRAIN_DONE, .verdict = *v};
-	app.drain = &d;
+	app.maintenance = &maintenance;
 	drain_fill_dialog(&app, &sheet);
 	return strstr(sheet.outcome, "You can reboot") != NULL;
 }

@@ -1,9 +1,10 @@
 /* The nodes file, and what its labels change. */
 #include "config.h"
 
+#include "analysis/host/host.h"
 #include "model/inventory/apply_labels.h"
 #include "analysis/inventory/label_changes.h"
-#include "features/maintenance/fault_domains.h"
+#include "analysis/host/zone.h"
 #include "tests/unit/helpers/findings.h"
 
 static void set_label(void *w, uint32_t node_id, enum node_label label, const char *value)
