@@ -8,10 +8,9 @@ AM_LDFLAGS = $(SAN_FLAGS)
 ARFLAGS = cr
 
 # The highest tier comes first. The wiring files call the features above them, so the linker searches all as a group.
-noinst_LIBRARIES = libfeatures.a libui.a libapp.a liboutput.a libconfig.a libviews.a libtui.a libdemo.a libactions.a \
+noinst_LIBRARIES = libfeatures.a libui.a libapp.a liboutput.a libconfig.a libviews.a libtui.a libactions.a \
 	libio.a libintake.a libanalysis.a libmodel.a libbase.a
 TIERS = $(GROUP_START) $(noinst_LIBRARIES) $(GROUP_END)
-libdemo_a_SOURCES =
 libtui_a_SOURCES =
 CLEANFILES =
 
@@ -21,7 +20,6 @@ include src/analysis/local.mk
 include src/intake/local.mk
 include src/io/local.mk
 include src/actions/local.mk
-include src/demo/local.mk
 include src/config/local.mk
 include src/output/local.mk
 include src/app/local.mk

@@ -10,7 +10,7 @@
 #include "app/app.h"
 #include "base/locale.h"
 #include "base/port.h"
-#include "demo/demo.h"
+#include "features/demo/demo_process.h"
 #include "app/switchover/guard.h"
 #include "app/net/network.h"
 #include "app/cli/run_lost_writes.h"

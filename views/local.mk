@@ -93,11 +93,6 @@ libviews_a_SOURCES += \
 libviews_a_SOURCES += \
 	views/problems/incident.c views/problems/incident_private.h \
 	views/problems/problems.c \
-	views/replies/replies.c views/replies/replies.h \
-	views/replies/replies_draw.c \
-	views/replies/replies_layout.c \
-	views/replies/replies_private.h \
-	views/replies/replies_table.c \
 	views/replication/replication.c \
 	views/replication/replication_draw.c \
 	views/replication/replication_private.h \

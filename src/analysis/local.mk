@@ -6,7 +6,6 @@ libanalysis_a_SOURCES = \
 libanalysis_a_SOURCES += \
 	src/analysis/alert/ack.c src/analysis/alert/ack.h \
 	src/analysis/alert/active_alert.c src/analysis/alert/active_alert.h \
-	src/analysis/alert/alert_state.c src/analysis/alert/alert_state.h \
 	src/analysis/alert/fault.c src/analysis/alert/fault.h \
 	src/analysis/alert/saved_acks.c src/analysis/alert/saved_acks.h
 
@@ -192,10 +191,6 @@ libanalysis_a_SOURCES += \
 	src/analysis/remedy/leads.c src/analysis/remedy/leads.h \
 	src/analysis/remedy/remedy.c src/analysis/remedy/remedy.h src/analysis/remedy/remedy_id.h \
 	src/analysis/remedy/remedy_table.h
-
-libanalysis_a_SOURCES += \
-	src/analysis/replies/evidence.c src/analysis/replies/evidence.h \
-	src/analysis/replies/reply_sources.c src/analysis/replies/reply_sources.h
 
 libanalysis_a_SOURCES += \
 	src/analysis/replication/agreement_set.c src/analysis/replication/agreement_set.h \

@@ -8,14 +8,14 @@
 
 #include "base/clock.h"
 #include "base/text.h"
-#include "io/endpoint/sampler.h"
+#include "features/endpoints/endpoints.h"
 #include "app/history/history_store.h"
-#include "io/probe/prober.h"
+#include "features/probe/prober.h"
 #include "io/recording/local_entry.h"
 #include "io/recording/recorder.h"
 #include "app/recording/replay.h"
-#include "app/replies/last_replies.h"
-#include "app/replies/reply_feed.h"
+#include "features/replies/last_replies.h"
+#include "features/replies/reply_feed.h"
 #include "app/switchover/journal_scan.h"
 
 #define POLL_LAG_STEP_MS 250

@@ -8,11 +8,11 @@
 #include <ev.h>
 
 #include "app/action/app_actions.h"
-#include "app/alert/app_alerts.h"
+#include "features/alert_command/alert_command.h"
 #include "app/output/logfile.h"
 #include "app/net/network.h"
 #include "config/options.h"
-#include "demo/demo.h"
+#include "features/demo/demo_process.h"
 #include "model/model.h"
 #include "io/poll/watch.h"
 #include "output/output.h"

@@ -13,7 +13,7 @@
 #include "app/lost_writes/write_store.h"
 #include "base/clock.h"
 #include "base/text.h"
-#include "io/probe/prober.h"
+#include "features/probe/prober.h"
 
 #define LINGER_MS 3600000
 /* Other redoubt processes poll for the operator's decision within this time. */

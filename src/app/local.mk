@@ -25,11 +25,8 @@ libapp_a_SOURCES += \
 
 libapp_a_SOURCES += \
 	src/app/alert/ack_store.c src/app/alert/ack_store.h \
-	src/app/alert/alert_env.c src/app/alert/alert_env.h \
-	src/app/alert/alert_runner.c src/app/alert/alert_runner.h \
 	src/app/membership/newcomer_link.c src/app/membership/newcomer_link.h \
-	src/app/alert/wanted_replicas.c src/app/alert/wanted_replicas.h \
-	src/app/alert/app_alerts.c src/app/alert/app_alerts.h
+	src/app/alert/wanted_replicas.c src/app/alert/wanted_replicas.h
 
 libapp_a_SOURCES += \
 	src/app/cli/run.c src/app/cli/run.h \
@@ -41,11 +38,7 @@ libapp_a_SOURCES += \
 	src/app/cli/run_output.c src/app/cli/run_output.h \
 	src/app/cli/run_repair.c \
 	src/app/cli/run_switchover.c \
-	src/app/cli/serve.c src/app/cli/serve.h \
 	src/app/cli/snapshot_wait.c src/app/cli/snapshot_wait.h
-
-libapp_a_SOURCES += \
-	src/app/demo/app_demo.c src/app/demo/app_demo.h
 
 libapp_a_SOURCES += \
 	src/app/history/app_recordings.c src/app/history/app_recordings.h \
@@ -113,10 +106,6 @@ libapp_a_SOURCES += \
 
 libapp_a_SOURCES += \
 	src/app/recording/replay.c src/app/recording/replay.h
-
-libapp_a_SOURCES += \
-	src/app/replies/last_replies.c src/app/replies/last_replies.h \
-	src/app/replies/reply_feed.c src/app/replies/reply_feed.h
 
 libapp_a_SOURCES += \
 	src/app/switchover/guard.c src/app/switchover/guard.h \

@@ -8,7 +8,7 @@
 
 #include "config/configfile.h"
 #include "config/history_limits.h"
-#include "demo/demo.h"
+#include "features/demo/demo_process.h"
 #include "config/settings.h"
 
 /* As in sysexits.h */

@@ -1,11 +1,9 @@
 # Parses replies, connects, polls and records.
 
-libio_a_SOURCES = \
-	src/io/endpoint/sampler.c src/io/endpoint/sampler.h
+libio_a_SOURCES =
 
 libio_a_SOURCES += \
 	src/io/net/address_map.c src/io/net/address_map.h \
-	src/io/net/http_server.c src/io/net/http_server.h \
 	src/io/net/link.c src/io/net/link.h \
 	src/io/net/link_connect.c \
 	src/io/net/link_io.c \
@@ -51,12 +49,6 @@ libio_a_SOURCES += \
 	src/io/poll/watch_slots.c
 
 libio_a_SOURCES += \
-	src/io/probe/prober.c src/io/probe/prober.h \
-	src/io/probe/prober_key.c \
-	src/io/probe/prober_private.h \
-	src/io/probe/prober_write.c
-
-libio_a_SOURCES += \
 	src/io/recording/keyframe.c src/io/recording/keyframe.h \
 	src/io/recording/keyframe_events.c \
 	src/io/recording/keyframe_fields.c src/io/recording/keyframe_fields.h \
@@ -77,7 +69,6 @@ libio_a_SOURCES += \
 	src/io/recording/recording_entry.c src/io/recording/recording_entry.h \
 	src/io/recording/earlier_recordings.c src/io/recording/earlier_recordings.h \
 	src/io/recording/recording_writer.c src/io/recording/recording_writer.h \
-	src/io/recording/reply_search.c src/io/recording/reply_search.h \
 	src/io/recording/reply_cache.c src/io/recording/reply_cache.h
 
 libio_a_SOURCES += \
@@ -100,7 +91,6 @@ libio_a_SOURCES += \
 	src/io/redis/parse.c src/io/redis/parse.h \
 	src/io/redis/public_names.c src/io/redis/public_names.h \
 	src/io/redis/reply.c src/io/redis/reply.h \
-	src/io/redis/reply_text.c src/io/redis/reply_text.h \
 	src/io/redis/resp.c src/io/redis/resp.h \
 	src/io/redis/sentinel.c src/io/redis/sentinel.h \
 	src/io/redis/settings.c src/io/redis/settings.h \

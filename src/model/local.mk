@@ -153,9 +153,6 @@ libmodel_a_SOURCES += \
 	src/model/probe/probe.c src/model/probe/probe.h
 
 libmodel_a_SOURCES += \
-	src/model/replies/reply_set.c src/model/replies/reply_set.h
-
-libmodel_a_SOURCES += \
 	src/model/replication/catch_up.c src/model/replication/catch_up.h \
 	src/model/replication/foreign_master.c \
 	src/model/replication/full_resync.c src/model/replication/full_resync.h \

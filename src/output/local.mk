@@ -1,7 +1,6 @@
 # Text, JSON, metrics and reports.
 
 liboutput_a_SOURCES = \
-	src/output/metric_writer.c src/output/metric_writer.h \
 	src/output/output.c src/output/output.h \
 	src/output/output_alerts.c src/output/output_alerts.h \
 	src/output/cli_line.c src/output/cli_line.h \
@@ -14,8 +13,6 @@ liboutput_a_SOURCES = \
 	src/output/output_info.h \
 	src/output/output_json.c \
 	src/output/output_load.c src/output/output_load.h \
-	src/output/output_metrics.c src/output/output_metrics.h \
-	src/output/output_metrics_servers.c src/output/output_metrics_servers.h \
 	src/output/output_text.c \
 	src/output/output_values.c src/output/output_values.h \
 	src/output/output_verdicts.c src/output/output_verdicts.h \

@@ -5,7 +5,7 @@
 #include <jansson.h>
 
 #include "analysis/reach/cause.h"
-#include "output/metric_writer.h"
+#include "features/serve/metric_writer.h"
 
 json_t *causes_json(const struct model *m, const struct deployment *d, int64_t now_ms);
 void output_metrics_causes(struct metrics *w);

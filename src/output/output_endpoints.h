@@ -3,7 +3,7 @@
 #define OUTPUT_OUTPUT_ENDPOINTS_H
 
 #include "model/model.h"
-#include "output/metric_writer.h"
+#include "features/serve/metric_writer.h"
 #include "output/output_values.h"
 #include "output/text_page.h"
 

@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "output/metric_writer.h"
+#include "features/serve/metric_writer.h"
 #include "output/text_page.h"
 
 /* Returns a new JSON value with the causes of a slow master; JSON null if the master is not

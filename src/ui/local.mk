@@ -34,7 +34,6 @@ libui_a_SOURCES = \
 	src/ui/ui_private.h \
 	src/ui/ui_replay.c src/ui/ui_replay.h \
 	src/ui/ui_remedies.c src/ui/ui_remedies.h \
-	src/ui/ui_replies.c src/ui/ui_replies.h \
 	src/ui/ui_screens.c \
 	src/ui/ui_selection.c \
 	src/ui/ui_step.c src/ui/ui_step.h \

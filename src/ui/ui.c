@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "app/action/app_demotion.h"
-#include "app/demo/app_demo.h"
+#include "features/demo/demo.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
 #include "ui/ui_theme.h"
@@ -17,7 +17,7 @@
 #include "io/recording/keyframe.h"
 #include "analysis/status_line/discovery.h"
 #include "views/dashboard/vitals.h"
-#include "views/replies/replies.h"
+#include "features/replies/replies_view.h"
 
 #define DEMO_MUTED_FINDINGS "one-host" /* which is how the demo is meant to run */
 #define FRAME_MS         33   /* at most 30 frames a second */

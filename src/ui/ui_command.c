@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "app/action/app_demotion.h"
-#include "app/demo/app_demo.h"
 #include "features/maintenance/maintenance.h"
+#include "features/demo/demo.h"
 #include "features/memkeys/memkeys.h"
 #include "features/reports/reports.h"
 #include "ui/ui_cli.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "app/demo/app_demo.h"
+#include "features/demo/demo.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "features/maintenance/maintenance.h"

@@ -9,7 +9,7 @@
 #include "app/lost_writes/write_store.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "app/demo/app_demo.h"
+#include "features/demo/demo.h"
 #include "ui/ui_offer.h"
 #include "ui/ui_private.h"
 #include "ui/ui_set.h"

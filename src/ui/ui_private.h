@@ -18,7 +18,7 @@
 #include "ui/ui_history.h"
 #include "ui/ui_password.h"
 #include "ui/ui_replay.h"
-#include "ui/ui_replies.h"
+#include "features/replies/replies.h"
 #include "ui/ui_tabs.h"
 #include "views/view.h"
 

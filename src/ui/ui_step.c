@@ -11,7 +11,7 @@
 #include "analysis/remedy/leads.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/state/server_state.h"
-#include "app/demo/app_demo.h"
+#include "features/demo/demo.h"
 #include "base/text.h"
 #include "features/maintenance/maintenance.h"
 #include "model/cluster/masterless.h"

@@ -13,7 +13,7 @@
 #include "io/recording/keyframe.h"
 #include "io/recording/local_entry.h"
 #include "io/recording/player.h"
-#include "io/recording/reply_search.h"
+#include "features/replies/reply_search.h"
 #include "io/recording/recording.h"
 #include "io/recording/recording_delta.h"
 

@@ -4,8 +4,8 @@
 
 #include "fuzz.h"
 #include "io/redis/reply.h"
-#include "io/redis/reply_text.h"
-#include "views/replies/replies_private.h"
+#include "features/replies/reply_text.h"
+#include "features/replies/replies_private.h"
 
 static const enum question questions[] = {
     ASK_INFO,          ASK_SENTINEL_MASTERS, ASK_SENTINEL_REPLICAS, ASK_SENTINEL_CKQUORUM,

@@ -3,10 +3,10 @@ if HAVE_CMOCKA
 # The longest start first, so that no core is idle at the end.
 UNIT_TESTS = \
 	tests/unit/io/poll/test_watch \
-	tests/unit/analysis/alert/test_alerts \
+	tests/unit/features/alert_command/test_alerts \
 	tests/unit/actions/consent/test_every_step \
 	tests/unit/io/net/test_tail \
-	tests/unit/model/probe/test_probe \
+	tests/unit/features/probe/test_probe \
 	tests/unit/io/net/test_link
 UNIT_TESTS += \
 	tests/unit/actions/action/test_action \
@@ -37,7 +37,7 @@ UNIT_TESTS += \
 	tests/unit/actions/commands/test_member_transcripts \
 	tests/unit/actions/commands/test_slot_transcripts \
 	tests/unit/actions/setting/test_set_setting \
-	tests/unit/app/alert/test_on_alert \
+	tests/unit/features/alert_command/test_on_alert \
 	tests/unit/analysis/alert/test_saved_acks \
 	tests/unit/features/memkeys/test_memkeys \
 	tests/unit/base/test_background_job \
@@ -183,7 +183,7 @@ UNIT_TESTS += \
 	tests/unit/model/test_route \
 	tests/unit/model/test_series \
 	tests/unit/features/server_logs/test_server_logs \
-	tests/unit/io/net/test_http_server \
+	tests/unit/features/serve/test_http_server \
 	tests/unit/io/net/test_link_greeting \
 	tests/unit/io/net/test_link_own \
 	tests/unit/io/net/test_resolver \
@@ -192,7 +192,7 @@ UNIT_TESTS += \
 	tests/unit/io/net/test_tls_link \
 	tests/unit/io/net/test_tls_stream \
 	tests/unit/output/test_addresses \
-	tests/unit/output/test_metrics \
+	tests/unit/features/serve/test_metrics \
 	tests/unit/output/test_snapshot_text \
 	tests/unit/output/test_output \
 	tests/unit/features/server_logs/test_log_incidents \
@@ -205,7 +205,7 @@ UNIT_TESTS += \
 	tests/unit/io/recording/test_entry_round_trip \
 	tests/unit/io/recording/test_local_entry \
 	tests/unit/io/recording/test_recording \
-	tests/unit/io/recording/test_reply_search \
+	tests/unit/features/replies/test_reply_search \
 	tests/unit/io/recording/test_recording_file \
 	tests/unit/io/recording/test_recording_format \
 	tests/unit/io/redis/test_client_list_parse \
@@ -310,7 +310,7 @@ UNIT_TESTS += \
 	tests/unit/views/nodes/test_nodes \
 	tests/unit/views/nodes/test_nodes_folds \
 	tests/unit/views/replication/test_replication_view \
-	tests/unit/views/replies/test_replies_view \
+	tests/unit/features/replies/test_replies_view \
 	tests/unit/views/slots/test_slots_view \
 	tests/unit/views/frame/test_timeline \
 	tests/unit/views/topology/test_map \

@@ -8,7 +8,7 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include "app/alert/alert_env.h"
+#include "features/alert_command/alert_env.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"

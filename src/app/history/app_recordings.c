@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "demo/demo.h"
+#include "features/demo/demo_process.h"
 #include "app/history/history_load.h"
 #include "app/history/history_shared.h"
 #include "app/history/history_store.h"

@@ -2,7 +2,7 @@
 #ifndef NET_NETWORK_H
 #define NET_NETWORK_H
 
-#include "demo/demo.h"
+#include "features/demo/demo_process.h"
 #include "config/options.h"
 #include "io/net/tls.h"
 #include "io/poll/watch.h"

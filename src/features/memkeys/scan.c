@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "app/app.h"
-#include "app/replies/last_replies.h"
+#include "features/replies/last_replies.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/number.h"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/alert/alert_env.h"
+#include "features/alert_command/alert_env.h"
 #include "app/app.h"
 #include "features/server_logs/log_fetch.h"
 #include "base/clock.h"

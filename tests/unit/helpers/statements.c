@@ -2,12 +2,12 @@
 
 #include "statements.h"
 
-#include "analysis/alert/alert_state.h"
+#include "features/alert_command/alert_state.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "output/output.h"
-#include "output/output_metrics.h"
 #include "features/reports/reports.h"
+#include "features/serve/metrics.h"
 #include "recorded.h"
 #include "statement_rows.h"
 

@@ -8,12 +8,12 @@
 
 #define HOST LONG_HOST
 
-#include "analysis/alert/alert_state.h"
+#include "features/alert_command/alert_state.h"
 #include "base/mem.h"
 #include "analysis/events/event_format.h"
 #include "output/output.h"
-#include "output/output_metrics.h"
 #include "features/reports/reports.h"
+#include "features/serve/metrics.h"
 #include "io/recording/player.h"
 #include "tests/unit/helpers/takeovers.h"
 #include "tui/prompt.h"
