@@ -51,25 +51,3 @@ json_t *causes_json(const struct model *m, const struct deployment *d, int64_t n
 		json_array_append_new(list, cause_json(&s, d, all, &all->items[i]));
 	return list;
 }
-
-static void write_causes(struct metrics *w, const struct deployment *d)
-{
-	const struct format_ctx s = {.m = w->m, .now_ms = w->now_ms};
-	const struct root_causes *all = root_causes_of(w->m, d);
-	struct cause_text text;
-
-	for (size_t i = 0; i < all->count; i++) {
-		cause_describe(&s, &all->items[i], &text);
-		metric_of_deployment(w, d);
-		metric_label(w, "kind", root_kind_name(all->items[i].kind));
-		metric_label(w, "subject", text.subject);
-		metric_value(w, 1);
-	}
-}
-
-void output_metrics_causes(struct metrics *w)
-{
-	metric_begin(w, "redoubt_cause", "gauge", "1 for each cause of unreachable servers");
-	FOR_EACH_DEPLOYMENT(d, w->m)
-		write_causes(w, d);
-}

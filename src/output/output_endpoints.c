@@ -61,37 +61,3 @@ json_t *endpoints_json(const struct model *m, const struct deployment *d, int64_
 			json_array_append_new(list, endpoint_json(m, e, now_ms));
 	return list;
 }
-
-/* Starts a series and returns true, unless e is only a target. */
-static bool begin_series(struct metrics *w, const struct client_endpoint *e)
-{
-	const struct deployment *d = model_deployment(w->m, e->deployment_id);
-	char addr[ENDPOINT_TEXT_BYTES];
-
-	if (!d || e->spec.is_target)
-		return false;
-	metric_of_deployment(w, d);
-	metric_label(w, "address", endpoint_format(&e->spec.addr, addr));
-	return true;
-}
-
-void output_metrics_endpoints(struct metrics *w)
-{
-	metric_begin(w, "redoubt_endpoint_ok", "gauge",
-		     "1 when a client endpoint leads to its master, or to a node of its cluster");
-	FOR_EACH_ENDPOINT(e, w->m)
-		if (client_endpoint_health(e) != HEALTH_UNKNOWN && e->state != LEADS_UNCHECKED &&
-		    begin_series(w, e))
-			metric_value(w, client_endpoint_health(e) == HEALTH_OK);
-	metric_begin(w, "redoubt_endpoint_state", "gauge", "Where a client endpoint leads");
-	FOR_EACH_ENDPOINT(e, w->m)
-		if (begin_series(w, e)) {
-			metric_label(w, "state", endpoint_state_name(e->state));
-			metric_value(w, 1);
-		}
-	metric_begin(w, "redoubt_endpoint_delay_seconds", "gauge",
-		     "Time from the last promotion until all endpoints of the master led to it");
-	FOR_EACH_ENDPOINT(e, w->m)
-		if (delay_ms(w->m, e) != FACT_UNKNOWN && begin_series(w, e))
-			metric_seconds(w, (double)delay_ms(w->m, e) / 1000.);
-}

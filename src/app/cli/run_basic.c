@@ -8,7 +8,7 @@
 #include "app/app.h"
 #include "app/cli/run_commands.h"
 #include "app/cli/snapshot_wait.h"
-#include "features/serve/metrics.h"
+#include "features/serve/serve.h"
 #include "app/recording/replay.h"
 #include "features/server_logs/server_logs.h"
 #include "app/hangup.h"

@@ -1,6 +1,7 @@
 libfeatures_a_SOURCES += \
 	src/features/serve/http_server.c src/features/serve/http_server.h \
-	src/features/serve/metric_writer.c src/features/serve/metric_writer.h \
-	src/features/serve/metrics.c src/features/serve/metrics.h \
-	src/features/serve/metrics_servers.c src/features/serve/metrics_servers.h \
+	src/features/serve/metric_writer.c \
+	src/features/serve/metrics.c \
+	src/features/serve/metrics_private.h \
+	src/features/serve/metrics_servers.c \
 	src/features/serve/serve.c src/features/serve/serve.h

@@ -1,4 +1,4 @@
-#include "features/serve/metric_writer.h"
+#include "features/serve/metrics_private.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

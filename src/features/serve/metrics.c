@@ -1,26 +1,23 @@
 /* Writes a snapshot as Prometheus metrics. Metrics that redis_exporter also has keep its names and
  * meaning, so existing dashboards work; the others start with redoubt_. All series of a metric are
  * written together. An unknown value is omitted, never written as 0. */
-#include "features/serve/metrics.h"
-
 #include <stdlib.h>
 #include <string.h>
 
 #include "analysis/alert/ack.h"
+#include "analysis/endpoint/describe.h"
+#include "analysis/reach/cause_text.h"
 #include "base/mem.h"
 #include "features/doctor/doctor.h"
+#include "features/serve/metrics_private.h"
+#include "features/serve/serve.h"
 #include "model/failover/failovers.h"
 #include "model/logins.h"
 #include "analysis/failover/forecast.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/health.h"
 #include "model/lost_writes/lost_writes.h"
-#include "features/serve/metric_writer.h"
-#include "output/output_endpoints.h"
-#include "output/output_load.h"
-#include "features/serve/metrics_servers.h"
 #include "analysis/sentinel/agreement_verdict.h"
-#include "output/output_causes.h"
 #include "analysis/replication/redundancy.h"
 #include "model/cluster/slots.h"
 #include "model/contact.h"
@@ -303,6 +300,44 @@ static void write_masters(struct metrics *w)
 	}
 }
 
+/* --- client endpoints ------------------------------------------------------------------------- */
+
+/* Starts a series and returns true, unless e is only a target. */
+static bool begin_endpoint_series(struct metrics *w, const struct client_endpoint *e)
+{
+	const struct deployment *d = model_deployment(w->m, e->deployment_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!d || e->spec.is_target)
+		return false;
+	metric_of_deployment(w, d);
+	metric_label(w, "address", endpoint_format(&e->spec.addr, addr));
+	return true;
+}
+
+static void write_endpoints(struct metrics *w)
+{
+	metric_begin(w, "redoubt_endpoint_ok", "gauge",
+		     "1 when a client endpoint leads to its master, or to a node of its cluster");
+	FOR_EACH_ENDPOINT(e, w->m)
+		if (client_endpoint_health(e) != HEALTH_UNKNOWN && e->state != LEADS_UNCHECKED &&
+		    begin_endpoint_series(w, e))
+			metric_value(w, client_endpoint_health(e) == HEALTH_OK);
+	metric_begin(w, "redoubt_endpoint_state", "gauge", "Where a client endpoint leads");
+	FOR_EACH_ENDPOINT(e, w->m)
+		if (begin_endpoint_series(w, e)) {
+			metric_label(w, "state", endpoint_state_name(e->state));
+			metric_value(w, 1);
+		}
+	metric_begin(w, "redoubt_endpoint_delay_seconds", "gauge",
+		     "Time from the last promotion until all endpoints of the master led to it");
+	FOR_EACH_ENDPOINT(e, w->m)
+		if (group_endpoint_delay_ms(w->m, e->group_id) != FACT_UNKNOWN &&
+		    begin_endpoint_series(w, e))
+			metric_seconds(w,
+				       (double)group_endpoint_delay_ms(w->m, e->group_id) / 1000.);
+}
+
 /* --- deployments ------------------------------------------------------------------------------ */
 
 static void write_health(struct metrics *w)
@@ -469,6 +504,28 @@ static void write_muted_name(void *owner, const char *name)
 	}
 }
 
+static void write_causes_of(struct metrics *w, const struct deployment *d)
+{
+	const struct format_ctx s = {.m = w->m, .now_ms = w->now_ms};
+	const struct root_causes *all = root_causes_of(w->m, d);
+	struct cause_text text;
+
+	for (size_t i = 0; i < all->count; i++) {
+		cause_describe(&s, &all->items[i], &text);
+		metric_of_deployment(w, d);
+		metric_label(w, "kind", root_kind_name(all->items[i].kind));
+		metric_label(w, "subject", text.subject);
+		metric_value(w, 1);
+	}
+}
+
+static void write_causes(struct metrics *w)
+{
+	metric_begin(w, "redoubt_cause", "gauge", "1 for each cause of unreachable servers");
+	FOR_EACH_DEPLOYMENT(d, w->m)
+		write_causes_of(w, d);
+}
+
 static void write_findings(struct metrics *w, const char *muted)
 {
 	struct findings *found = mem_alloc(sizeof(*found));
@@ -496,15 +553,14 @@ void output_metrics(const struct model *m, int64_t now_ms, const char *muted, st
 	metrics_disambiguate(&w);
 	write_health(&w);
 	write_masters(&w);
-	output_metrics_endpoints(&w);
+	write_endpoints(&w);
 	write_uncovered_slots(&w);
 	write_down_slots(&w);
 	write_alerts(&w);
 	metric_begin(&w, "redoubt_muted", "gauge", "1 for each problem that `mute` names");
 	fault_each_muted(m, write_muted_name, &w);
-	output_metrics_causes(&w);
+	write_causes(&w);
 	write_findings(&w, muted);
-	output_metrics_servers(&w);
-	output_metrics_load(&w);
+	metrics_write_servers(&w);
 	metrics_end(&w);
 }

@@ -1,14 +1,19 @@
-#include "features/serve/metrics_servers.h"
-
+/* The metrics of each server, and of each master's load. Those that redis_exporter also has use its
+ * names. */
+#include <ctype.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "analysis/health/health.h"
+#include "analysis/load/slow_causes.h"
+#include "features/serve/metrics_private.h"
 #include "model/certificate.h"
+#include "model/load/commandstats.h"
 #include "model/server_kind.h"
 #include "analysis/replication/lag.h"
 #include "analysis/health/availability.h"
+#include "output/output_load.h"
 
 static const struct info_metric {
 	const char *name, *type, *help;
@@ -201,7 +206,7 @@ static void write_eviction(struct metrics *w, const struct deployment *d, const 
 	metric_value(w, !maxmemory_evicts_nothing(&n->info));
 }
 
-void output_metrics_servers(struct metrics *w)
+static void write_nodes(struct metrics *w)
 {
 	metric_begin(w, "redis_up", "gauge", "1 when the server answers");
 	each_node(w, write_up, NULL);
@@ -234,4 +239,148 @@ void output_metrics_servers(struct metrics *w)
 	metric_begin(w, "redoubt_certificate_expiry_timestamp_seconds", "gauge",
 		     "When the TLS certificate of the server expires, or that of its CA");
 	each_node(w, write_certificate_expiry, NULL);
+}
+
+/* --- the load of masters ---------------------------------------------------------------------- */
+
+/* The master that a series is about. */
+struct subject {
+	const struct deployment *d;
+	const struct group *g;
+	const struct node *n;
+};
+
+static void write_slow(struct metrics *w, const struct subject *s)
+{
+	struct slow_causes c;
+	bool slow = slow_master_of(w->m, s->g, w->now_ms, &c);
+
+	metric_of_group(w, s->d, s->g);
+	metric_value(w, slow);
+}
+
+static void write_cause_shares(struct metrics *w, const struct subject *s)
+{
+	struct slow_causes c;
+
+	if (!slow_master_of(w->m, s->g, w->now_ms, &c))
+		return;
+	for (size_t i = 0; i < c.count; i++) {
+		if (c.items[i].share == 0)
+			continue;
+		metric_of_group(w, s->d, s->g);
+		metric_label(w, "cause", slow_cause_id(&c.items[i]));
+		metric_real(w, c.items[i].share / 100.0);
+	}
+}
+
+static void write_longest_stall(struct metrics *w, const struct subject *s)
+{
+	struct slow_causes c;
+
+	if (!slow_master_of(w->m, s->g, w->now_ms, &c) || c.longest_stall_ms == FACT_UNKNOWN)
+		return;
+	metric_of_group(w, s->d, s->g);
+	metric_real(w, (double)c.longest_stall_ms / 1000);
+}
+
+/* Starts a series labelled with the command's name in commandstats. Returns false for a duplicate,
+ * or for a command that used too little time to be tracked permanently. */
+static bool begin_command_series(struct metrics *w, const struct subject *s,
+				 const struct command_stat *c)
+{
+	char name[COMMAND_NAME_BYTES];
+
+	if (c->us < LOAD_COMMAND_LEAST_US || !endpoint_is_set(&s->n->addr))
+		return false;
+	for (const struct command_stat *before = s->n->load->commands; before < c; before++)
+		if (strcmp(before->name, c->name) == 0) /* truncated names can collide */
+			return false;
+	for (size_t i = 0; i < sizeof(name); i++) {
+		unsigned char byte = (unsigned char)c->name[i];
+
+		name[i] = (char)(byte == ' ' ? '|' : byte < 0x80 ? tolower(byte) : byte);
+	}
+	metric_of_node(w, s->d, s->n);
+	metric_label(w, "cmd", name);
+	return true;
+}
+
+static void write_calls(struct metrics *w, const struct subject *s)
+{
+	for (size_t i = 0; i < s->n->load->command_count; i++)
+		if (begin_command_series(w, s, &s->n->load->commands[i]))
+			metric_value(w, s->n->load->commands[i].calls);
+}
+
+static void write_durations(struct metrics *w, const struct subject *s)
+{
+	for (size_t i = 0; i < s->n->load->command_count; i++)
+		if (begin_command_series(w, s, &s->n->load->commands[i]))
+			metric_seconds(w, (double)s->n->load->commands[i].us / 1e6);
+}
+
+static void write_cpu_seconds(struct metrics *w, const struct subject *s, double seconds)
+{
+	if (seconds < 0 || !endpoint_is_set(&s->n->addr))
+		return;
+	metric_of_node(w, s->d, s->n);
+	metric_seconds(w, seconds);
+}
+
+static void write_cpu_user(struct metrics *w, const struct subject *s)
+{
+	write_cpu_seconds(w, s, s->n->info.cpu_user_s);
+}
+
+static void write_cpu_system(struct metrics *w, const struct subject *s)
+{
+	write_cpu_seconds(w, s, s->n->info.cpu_system_s);
+}
+
+static const struct {
+	const char *name, *type, *help;
+	void (*write_series)(struct metrics *w, const struct subject *s);
+} load_metrics[] = {
+    {"redoubt_slow", "gauge", "1 when the master answers, but lets its clients wait", write_slow},
+    {"redoubt_slow_share", "gauge", "The part of a slow master's time that a cause explains",
+     write_cause_shares},
+    {"redoubt_longest_stop_seconds", "gauge", "The longest recent stall of a slow master",
+     write_longest_stall},
+    {"redis_commands_total", "counter", "Calls of a command at a master", write_calls},
+    {"redis_commands_duration_seconds_total", "counter", "Time of a command at a master",
+     write_durations},
+    {"redis_cpu_user_main_thread_seconds_total", "counter",
+     "User CPU time of a master's main thread", write_cpu_user},
+    {"redis_cpu_sys_main_thread_seconds_total", "counter",
+     "System CPU time of a master's main thread", write_cpu_system},
+};
+
+static void each_master(struct metrics *w,
+			void (*write_series)(struct metrics *, const struct subject *))
+{
+	struct subject s;
+	size_t cursor = 0;
+
+	while ((s.d = model_next_deployment(w->m, &cursor)))
+		for (size_t i = 0; i < s.d->group_count; i++) {
+			s.g = s.d->groups[i];
+			s.n = model_node(w->m, s.g->master_id);
+			if (s.n && s.n->group_id == s.g->id && s.n->load && node_answers(s.n))
+				write_series(w, &s);
+		}
+}
+
+static void write_load(struct metrics *w)
+{
+	for (size_t i = 0; i < sizeof(load_metrics) / sizeof(load_metrics[0]); i++) {
+		metric_begin(w, load_metrics[i].name, load_metrics[i].type, load_metrics[i].help);
+		each_master(w, load_metrics[i].write_series);
+	}
+}
+
+void metrics_write_servers(struct metrics *w)
+{
+	write_nodes(w);
+	write_load(w);
 }

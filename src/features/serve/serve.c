@@ -12,7 +12,6 @@
 #include "features/serve/http_server.h"
 #include "app/output/logfile.h"
 #include "output/output.h"
-#include "features/serve/metrics.h"
 
 static void metrics(const struct app *app, struct buf *out)
 {

@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "output/output.h"
 #include "features/reports/reports.h"
-#include "features/serve/metrics.h"
+#include "features/serve/serve.h"
 #include "recorded.h"
 #include "statement_rows.h"
 

@@ -13,7 +13,7 @@
 #include "analysis/events/event_format.h"
 #include "output/output.h"
 #include "features/reports/reports.h"
-#include "features/serve/metrics.h"
+#include "features/serve/serve.h"
 #include "io/recording/player.h"
 #include "tests/unit/helpers/takeovers.h"
 #include "tui/prompt.h"

@@ -3,7 +3,7 @@
 
 #include "analysis/endpoint/describe.h"
 #include "config/endpoint_setting.h"
-#include "features/serve/metrics.h"
+#include "features/serve/serve.h"
 #include "io/recording/keyframe.h"
 #include "tests/unit/helpers/actions.h"
 #include "tests/unit/helpers/client_lines.h"

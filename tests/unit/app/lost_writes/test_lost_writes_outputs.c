@@ -8,7 +8,7 @@
 #include "tests/unit/helpers/kept_world.h"
 #include "output/output.h"
 #include "features/reports/reports.h"
-#include "features/serve/metrics.h"
+#include "features/serve/serve.h"
 #include "tests/unit/helpers/worlds.h"
 
 static struct world lost_world(void)

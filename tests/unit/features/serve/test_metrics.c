@@ -5,7 +5,7 @@
 
 #include "tests/unit/helpers/candidates.h"
 #include "tests/unit/helpers/failover_records.h"
-#include "features/serve/metrics.h"
+#include "features/serve/serve.h"
 
 static char *metrics(const struct world *w)
 {

@@ -7,7 +7,7 @@
 #include "model/load/commandstats.h"
 #include "output/output.h"
 #include "output/output_load.h"
-#include "features/serve/metrics.h"
+#include "features/serve/serve.h"
 #include "io/recording/keyframe.h"
 #include "tests/unit/helpers/acl_said.h"
 #include "tests/unit/helpers/client_lines.h"

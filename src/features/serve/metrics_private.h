@@ -1,7 +1,7 @@
 /* Writes the Prometheus text format: a header for each metric, then its series with labels and
  * values. */
-#ifndef SERVE_METRIC_WRITER_H
-#define SERVE_METRIC_WRITER_H
+#ifndef SERVE_METRICS_PRIVATE_H
+#define SERVE_METRICS_PRIVATE_H
 
 #include "base/buf.h"
 #include "model/model.h"
@@ -32,5 +32,8 @@ void metric_real(struct metrics *w, double number);
 /* Writes a series' value in seconds, with three decimals. Use it for counters: metric_real would
  * round them to six significant digits. */
 void metric_seconds(struct metrics *w, double seconds);
+
+/* Writes all metrics of single servers. */
+void metrics_write_servers(struct metrics *w);
 
 #endif
