@@ -8,7 +8,6 @@
 #include <ev.h>
 
 #include "app/action/app_actions.h"
-#include "features/alert_command/alert_command.h"
 #include "app/output/logfile.h"
 #include "app/net/network.h"
 #include "config/options.h"
@@ -100,7 +99,7 @@ struct app {
 	struct detached_demotions *detached_demotions; /* NULL unless this is a live dashboard */
 	struct inventory_watch *inventories; /* a list; NULL: no deployment has labels for its nodes */
 	struct name_lookups *name_lookups; /* NULL: host names are not looked up */
-	struct app_alerts *alerts;     /* on-alert; NULL: there is none */
+	struct alert_command *alert_command; /* on-alert; NULL: there is none */
 	struct app_logs *server_logs;  /* NULL: none are read */
 	struct target_fallback *fallback; /* NULL in a replay or a demo */
 	int64_t sentinel_due_ms;          /* net/default_target.h: when port 6379 should have led to one; 0: not awaited */

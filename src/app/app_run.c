@@ -16,6 +16,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "app/cli/run_commands.h"
+#include "features/alert_command/alert_command.h"
 #include "features/serve/serve.h"
 #include "app/client/client_process.h"
 #include "features/maintenance/maintenance.h"
@@ -176,7 +177,7 @@ static void tick_world(struct app *app)
 	control_socket_tick(app->control_socket);
 	control_socket_tick(app->shared_socket);
 	peer_poller_tick(app->peer_poller);
-	app_alerts_tick(app->alerts);
+	alert_command_tick(app->alert_command);
 	app_logs_tick(app->server_logs);
 	target_fallback_tick(app->fallback);
 	default_target_report(app, false);
@@ -385,7 +386,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	add_targets(app, demo);
 	add_endpoints(app);
 	app_history_open(app);
-	app->alerts = app_alerts_new(app);
+	app->alert_command = alert_command_new(app);
 	app->server_logs = app_logs_new(app);
 	app->fallback = target_fallback_new(app);
 	return inventory_watch_start(app);
@@ -411,7 +412,7 @@ static void app_stop(struct app *app)
 	detached_demotions_free(app->detached_demotions);
 	app->detached_demotions = NULL;
 	stop_keeper(app);
-	app_alerts_free(app->alerts);
+	alert_command_free(app->alert_command);
 	app_logs_free(app->server_logs);
 	target_fallback_free(app->fallback);
 	default_target_report(app, true);

@@ -13,6 +13,7 @@
 #include "app/lost_writes/write_store.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "features/alert_command/alert_command.h"
 #include "features/probe/prober.h"
 
 #define LINGER_MS 3600000
@@ -67,8 +68,8 @@ static void detach(struct app *app)
 	detached_demotions_free(app->detached_demotions);
 	app->detached_demotions = NULL;
 	app_recordings_close(app);
-	app_alerts_free(app->alerts);
-	app->alerts = NULL;
+	alert_command_free(app->alert_command);
+	app->alert_command = NULL;
 	prober_free(app->prober);
 	app->prober = NULL;
 }

@@ -98,6 +98,7 @@ libapp_a_SOURCES += \
 	src/app/output/logfile.c src/app/output/logfile.h
 
 libapp_a_SOURCES += \
+	src/app/client/child_env.c src/app/client/child_env.h \
 	src/app/client/client_access.c src/app/client/client_access.h \
 	src/app/client/client_process.c src/app/client/client_process.h
 

@@ -8,8 +8,8 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include "features/alert_command/alert_env.h"
 #include "app/app.h"
+#include "app/client/child_env.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/process.h"
@@ -45,12 +45,12 @@ static void set_variable(struct argv_list *env, const char *name, const char *va
 /* valkey-cli reads either prefix, depending on its version. */
 static void make_environment(const struct app *app, const char *password, struct argv_list *env)
 {
-	char **inherited = alert_env_new(NULL, 0, app->options);
+	char **inherited = child_env_new(app->options);
 
 	for (char **v = inherited; *v; v++)
 		if (!text_starts_with(*v, "REDISCLI_") && !text_starts_with(*v, "VALKEYCLI_"))
 			argv_add(env, *v);
-	alert_env_free(inherited);
+	child_env_free(inherited);
 	set_variable(env, "REDISCLI_HISTFILE", "/dev/null");
 	set_variable(env, "VALKEYCLI_HISTFILE", "/dev/null");
 	if (password) {

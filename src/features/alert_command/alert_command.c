@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "features/alert_command/alert_env.h"
+#include "app/client/child_env.h"
 #include "features/alert_command/alert_runner.h"
 #include "app/app.h"
 #include "base/clock.h"
@@ -14,7 +14,7 @@
 #define UPDATE_INTERVAL_MS 1000
 #define PATH_BYTES         4096
 
-struct app_alerts {
+struct alert_command {
 	struct app *app;
 	struct alert_state *state;
 	struct alert_runner *runner;
@@ -22,7 +22,7 @@ struct app_alerts {
 };
 
 /* Reports when the command starts to fail or works again. `why` is NULL on success. */
-static void report_command_status(struct app_alerts *a, const char *why)
+static void report_command_status(struct alert_command *a, const char *why)
 {
 	struct app *app = a->app;
 
@@ -39,19 +39,21 @@ static void report_command_status(struct app_alerts *a, const char *why)
 
 static void on_ended(void *owner, uint32_t number, const char *failure)
 {
-	struct app_alerts *a = owner;
+	struct alert_command *a = owner;
 
 	alert_state_message_done(a->state, number, !failure, clock_mono_ms());
 	report_command_status(a, failure);
 }
 
 /* Searches before every run, because the command may have been installed or removed. */
-static bool find_command(const struct app_alerts *a, char path[static PATH_BYTES], struct buf *err)
+static bool find_command(const struct alert_command *a, char path[static PATH_BYTES],
+			 struct buf *err)
 {
 	return options_find_command(a->app->options, path, PATH_BYTES, err);
 }
 
-static void run_command(struct app_alerts *a, const struct alert_message *message, int64_t now_ms)
+static void run_command(struct alert_command *a, const struct alert_message *message,
+			int64_t now_ms)
 {
 	const struct options *o = a->app->options;
 	int64_t since_ms = message->since_ms ? clock_wall_ms() - now_ms + message->since_ms : 0;
@@ -63,11 +65,11 @@ static void run_command(struct app_alerts *a, const struct alert_message *messag
 		buf_addstr(&err, strerror(errno));
 	if (err.len > 0)
 		on_ended(a, message->number, buf_str(&err));
-	alert_env_free(env);
+	child_env_free(env);
 	buf_free(&err);
 }
 
-void app_alerts_tick(struct app_alerts *a)
+void alert_command_tick(struct alert_command *a)
 {
 	int64_t now_ms = clock_mono_ms();
 	struct alert_message message;
@@ -82,7 +84,7 @@ void app_alerts_tick(struct app_alerts *a)
 }
 
 /* Reports a missing command at startup, not at the first alert. */
-static void check_command_exists(struct app_alerts *a)
+static void check_command_exists(struct alert_command *a)
 {
 	struct buf err = BUF_INIT;
 	char path[PATH_BYTES];
@@ -92,10 +94,10 @@ static void check_command_exists(struct app_alerts *a)
 	buf_free(&err);
 }
 
-struct app_alerts *app_alerts_new(struct app *app)
+struct alert_command *alert_command_new(struct app *app)
 {
 	const struct options *o = app->options;
-	struct app_alerts *a;
+	struct alert_command *a;
 
 	if (!o->config.on_alert || (o->mode != RUN_SCREEN && o->mode != RUN_SERVE))
 		return NULL;
@@ -107,7 +109,7 @@ struct app_alerts *app_alerts_new(struct app *app)
 	return a;
 }
 
-void app_alerts_free(struct app_alerts *a)
+void alert_command_free(struct alert_command *a)
 {
 	if (!a)
 		return;

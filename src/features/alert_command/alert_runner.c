@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "app/client/child_env.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/port.h"
@@ -222,4 +223,40 @@ void alert_runner_free(struct alert_runner *r)
 		release(&r->runs[i]);
 	}
 	free(r);
+}
+
+/* --- the environment -------------------------------------------------------------------------- */
+
+/* Sanitizes the value again, because a mail or chat program may interpret control characters. */
+static void add_alert_variable(char ***env, const char *name, const char *value)
+{
+	char clean[SENTENCE_BYTES];
+	struct buf text = BUF_INIT;
+
+	text_clean(clean, sizeof(clean), value, strlen(value));
+	buf_addf(&text, "REDOUBT_ALERT_%s=%s", name, clean);
+	*env = child_env_add(*env, buf_str(&text));
+	buf_free(&text);
+}
+
+char **alert_env_new(const struct alert_message *message, int64_t since_wall_ms,
+		     const struct options *o)
+{
+	char **env = child_env_new(o);
+	char since[CLOCK_ISO_BYTES] = "";
+
+	if (since_wall_ms != 0)
+		clock_format_iso(since_wall_ms, since);
+	add_alert_variable(&env, "ID", alert_kind_name(message->kind));
+	add_alert_variable(&env, "PROBLEM", message->problem ? message->problem : "");
+	add_alert_variable(&env, "STATE", message->resolved ? "resolved" : "firing");
+	add_alert_variable(&env, "SEVERITY", health_name(message->health));
+	add_alert_variable(&env, "DEPLOYMENT", message->deployment);
+	add_alert_variable(&env, "SUBJECT", message->subject);
+	add_alert_variable(&env, "ADDRESS", message->addr);
+	add_alert_variable(&env, "TEXT", message->text);
+	add_alert_variable(&env, "TODO", message->todo);
+	add_alert_variable(&env, "SINCE", since);
+	add_alert_variable(&env, "HELD_BACK", message->held);
+	return env;
 }

@@ -7,6 +7,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "config/options.h"
+#include "features/alert_command/alert_state.h"
+
 /* Called when an alert command has ended. `failure` is NULL on success. Otherwise it has the
  * reason, and the command's last line of output. */
 typedef void alert_ended(void *owner, uint32_t number, const char *failure);
@@ -23,5 +26,9 @@ bool alert_runner_has_room(const struct alert_runner *r);
  * sets errno and returns false, and the alert_ended callback is not called. */
 bool alert_runner_start(struct alert_runner *r, uint32_t number, const char *path,
 			char *const *argv, char *const *env);
+/* Returns the command's environment, for child_env_free. docs/monitoring.md lists the variables.
+ * since_wall_ms is 0 if unknown. */
+char **alert_env_new(const struct alert_message *message, int64_t since_wall_ms,
+		     const struct options *o);
 
 #endif

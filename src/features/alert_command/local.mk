@@ -1,5 +1,4 @@
 libfeatures_a_SOURCES += \
 	src/features/alert_command/alert_command.c src/features/alert_command/alert_command.h \
-	src/features/alert_command/alert_env.c src/features/alert_command/alert_env.h \
 	src/features/alert_command/alert_runner.c src/features/alert_command/alert_runner.h \
 	src/features/alert_command/alert_state.c src/features/alert_command/alert_state.h

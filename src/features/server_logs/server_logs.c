@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "features/alert_command/alert_env.h"
 #include "app/app.h"
 #include "features/server_logs/log_fetch.h"
+#include "app/client/child_env.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -38,7 +38,7 @@ struct app_logs *app_logs_new(struct app *app)
 		return NULL;
 	l = mem_alloc(sizeof(*l));
 	*l = (struct app_logs){.app = app,
-			       .env = alert_env_new(NULL, 0, o),
+			       .env = child_env_new(o),
 			       .has_read_files = o->server_logs.count == 0,
 			       .started_ms = clock_mono_ms()};
 	return l;
@@ -49,7 +49,7 @@ void app_logs_free(struct app_logs *l)
 	if (!l)
 		return;
 	log_fetch_free(l->fetch);
-	alert_env_free(l->env);
+	child_env_free(l->env);
 	free(l->fetched_ids);
 	free(l);
 }

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "features/alert_command/alert_env.h"
+#include "app/client/child_env.h"
 #include "features/alert_command/alert_runner.h"
 #include "base/argv.h"
 #include "tests/unit/helpers/run_until.h"
@@ -139,7 +139,7 @@ static void environment_has_alert_but_no_secrets(void **state)
 	assert_string_equal(value_of(env, "REDOUBT_ALERT_TEXT"), "\\u202etext");
 	assert_string_equal(value_of(env, "REDOUBT_ALERT_SINCE"), "2026-11-20T10:31:07.120Z");
 	assert_string_equal(value_of(env, "REDOUBT_ALERT_TODO"), "");
-	alert_env_free(env);
+	child_env_free(env);
 	config_done(&o.config);
 	buf_free(&err);
 }
@@ -161,11 +161,11 @@ static void passwords_of_every_deployment_are_hidden(void **state)
 	for (size_t i = 0; i < sizeof(secrets) / sizeof(secrets[0]); i++)
 		setenv(secrets[i], "secret", 1);
 	setenv("THIRD_PARTY", "kept", 1);
-	env = alert_env_new(NULL, 0, &o);
+	env = child_env_new(&o);
 	for (size_t i = 0; i < sizeof(secrets) / sizeof(secrets[0]); i++)
 		assert_null(value_of(env, secrets[i]));
 	assert_string_equal(value_of(env, "THIRD_PARTY"), "kept");
-	alert_env_free(env);
+	child_env_free(env);
 	config_done(&o.config);
 	buf_free(&err);
 }
