@@ -10,7 +10,7 @@
 #include "base/text.h"
 #include "features/endpoints/endpoints.h"
 #include "app/history/history_store.h"
-#include "features/probe/prober.h"
+#include "features/probe/probe.h"
 #include "io/recording/local_entry.h"
 #include "io/recording/recorder.h"
 #include "app/recording/replay.h"
@@ -159,27 +159,6 @@ void app_tick(struct app *app, int64_t now_ms, int64_t wall_ms)
 		watch_nodes_changed(app->watch);
 	app->pending |= topics;
 	app_pump_events(app, false);
-}
-
-/* --- the probe ------------------------------------------------------------------------- */
-
-bool app_probes(const struct app *app, uint32_t deployment_id)
-{
-	return app->prober != NULL && prober_is_on(app->prober, deployment_id);
-}
-
-bool app_probe(struct app *app, uint32_t deployment_id, bool on, struct buf *err)
-{
-	if (app->replay != NULL)
-		buf_addstr(err, "a replay: nothing can be written");
-	else if (app_is_read_only(app, deployment_id) && on)
-		buf_addstr(err, "read-only: nothing may be written");
-	else if (app->options->mode == RUN_DUMP && on)
-		buf_addstr(err, "--dump sends nothing");
-	if (err->len > 0)
-		return false;
-	prober_set(app->prober, deployment_id, on);
-	return true;
 }
 
 /* --- outputs ----------------------------------------------------------------------------------- */

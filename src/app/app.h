@@ -185,8 +185,5 @@ void app_want_full_info(struct app *app, uint32_t node_id); /* the node is on th
 /* Notes a signal that is to end the program. True for the first one. */
 bool app_note_signal(struct app *app, int number);
 void app_quit(struct app *app);
-/* The probe of a deployment. False with the reason in err. */
-bool app_probe(struct app *app, uint32_t deployment_id, bool on, struct buf *err);
-bool app_probes(const struct app *app, uint32_t deployment_id);
 
 #endif

@@ -35,7 +35,7 @@
 #include "app/net/name_lookups.h"
 #include "app/net/secret_reload.h"
 #include "output/file_save.h"
-#include "features/probe/prober.h"
+#include "features/probe/probe.h"
 #include "app/recording/replay.h"
 #include "app/switchover/journal_scan.h"
 #include "app/history/target_fallback.h"
@@ -74,38 +74,6 @@ static unsigned app_sink(const struct observation *obs, void *owner)
 	if (app->ui != NULL)
 		app->screen->look_for_keys(app->ui);
 	return topics;
-}
-
-/* --- the probe ------------------------------------------------------------------------- */
-
-static void prober_sink(const struct observation *obs, void *owner)
-{
-	app_observe(owner, obs);
-}
-
-static bool prober_may_write(uint32_t deployment_id, void *owner)
-{
-	return !app_is_read_only(owner, deployment_id);
-}
-
-static void start_prober(struct app *app)
-{
-	const struct prober_config config = { .loop = app->loop,
-					   .model = app->model,
-					   .profiles = app->network->profiles,
-					   .profile_count = app->network->count,
-					   .sink = prober_sink,
-					   .may_write = prober_may_write,
-					   .owner = app };
-	app->prober = prober_new(&config);
-	if (app->options->probe)
-		prober_set_all(app->prober);
-}
-
-static void stop_prober(struct app *app)
-{
-	prober_free(app->prober);
-	app->prober = NULL;
 }
 
 /* --- kept writes ----------------------------------------------------------------------- */
@@ -369,7 +337,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 					     .owner = app };
 	app->watch = watch_new(&config);
 	app->sampler = sampler_new(&config);
-	start_prober(app);
+	app->prober = prober_start(app);
 	start_keeper(app);
 	app->secret_reload = secret_reload_new(app);
 	app->name_lookups = name_lookups_new(app);
@@ -403,7 +371,8 @@ static void app_stop(struct app *app)
 	drain_free(app);
 	app_actions_free(app);
 	/* The loop turns until its key is gone, and each tick needs what is freed below. */
-	stop_prober(app);
+	prober_free(app->prober);
+	app->prober = NULL;
 	secret_reload_free(app->secret_reload);
 	app->secret_reload = NULL;
 	name_lookups_free(app->name_lookups);

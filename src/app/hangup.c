@@ -14,7 +14,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "features/alert_command/alert_command.h"
-#include "features/probe/prober.h"
+#include "features/probe/probe.h"
 
 #define LINGER_MS 3600000
 /* Other redoubt processes poll for the operator's decision within this time. */

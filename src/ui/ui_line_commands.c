@@ -8,6 +8,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "features/maintenance/maintenance.h"
+#include "features/probe/probe.h"
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
 #include "features/reports/reports.h"
@@ -373,21 +374,6 @@ static bool run_picture(struct ui *ui, const char *argument, struct buf *err)
 	return true;
 }
 
-static bool run_probe(struct ui *ui, const char *argument, struct buf *err)
-{
-	bool was_on = app_probes(ui->app, ui->deployment_id), on = strcmp(argument, "on") == 0;
-	if (argument[0] == '\0')
-		on = !was_on;
-	else if (!on && strcmp(argument, "off") != 0)
-		buf_addstr(err, "must be on or off");
-	if (err->len > 0 || !app_probe(ui->app, ui->deployment_id, on, err))
-		return false;
-	app_notice(ui->app, HEALTH_OK, "%s",
-		   on ? "probe on: writes a key of its own to each master every 100 ms" :
-			"probe off: nothing is written");
-	return true;
-}
-
 static void complete_probe(struct ui *ui, const char *typed, struct line_candidates *out)
 {
 	(void)ui;
@@ -424,7 +410,7 @@ static const struct line_command line_commands[] = {
 	{ "keep-writes", "[MASTER] [off]", "read an old master's writes, or stop reading",
 	  KEYS_LIVE, ui_keep_writes, ui_keep_writes_complete },
 	{ "ack", "TIME", "acknowledge alerts: 30m, 2h or off", KEYS_LIVE, ui_ack, NULL },
-	{ "probe", "[on|off]", "measure availability with test writes", KEYS_LIVE, run_probe, complete_probe },
+	{ "probe", "[on|off]", "measure availability with test writes", KEYS_LIVE, prober_command, complete_probe },
 	{ "set", "NAME [VALUE]", "change a setting (CONFIG SET, SENTINEL SET)", KEYS_ALWAYS, ui_set, ui_set_complete },
 	{ "disconnect", "[CLIENT]", "close a client's connections (CLIENT KILL)", KEYS_LIVE, ui_disconnect, NULL },
 	{ "password", "", "enter a password that a server needs", KEYS_LIVE, ui_password_command, NULL },

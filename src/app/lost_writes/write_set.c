@@ -14,7 +14,7 @@
 #include "model/lost_writes/lost_writes.h"
 #include "app/lost_writes/given_check.h"
 #include "io/net/tail.h"
-#include "features/probe/prober.h"
+#include "model/probe/probe.h"
 #include "model/lost_writes/stream_readers.h"
 #include "app/lost_writes/prefetch.h"
 #include "app/lost_writes/write_store.h"

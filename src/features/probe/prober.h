@@ -12,16 +12,13 @@
 
 #include <ev.h>
 
+#include "features/probe/probe.h"
 #include "model/probe/probe.h"
 #include "io/poll/watch.h"
-
-#define PROBE_KEY_PREFIX "redoubt:probe:"
 
 #define EYE_EVERY_MS    PROBE_EVERY_MS
 #define EYE_DEADLINE_MS 500   /* of a write, with the connection that it may need first */
 #define EYE_EXPIRE_MS   60000
-
-struct prober;
 
 struct prober_config {
 	struct ev_loop *loop;
@@ -35,15 +32,9 @@ struct prober_config {
 };
 
 struct prober *prober_new(const struct prober_config *config);
-/* Takes its keys away first: turns the loop for at most half a second. NULL is legal. */
-void prober_free(struct prober *e);
 void prober_set(struct prober *e, uint32_t deployment_id, bool on);
 /* Every deployment that may be written to, those to come as well. */
 void prober_set_all(struct prober *e);
 bool prober_is_on(const struct prober *e, uint32_t deployment_id);
-/* The model has changed: who is master where. */
-void prober_follow(struct prober *e);
-/* --once: each master was written to, or could not be. */
-bool prober_settled(const struct prober *e);
 
 #endif

@@ -9,6 +9,7 @@
 
 #include "model/model.h"
 
+#define PROBE_KEY_PREFIX  "redoubt:probe:"
 #define PROBE_EVERY_MS    100 /* from one write to the next */
 #define PROBE_OUTAGES_MAX 16
 #define PROBE_REASON_BYTES WITH_ADDRESSES(1, 128)
