@@ -253,25 +253,6 @@ static void add_targets(struct app *app, const struct demo *demo)
 		default_target_add(app);
 }
 
-/* Modes that do not display the topology have no use for the destinations of their targets. */
-static void add_endpoints(struct app *app)
-{
-	enum run_mode mode = app->options->mode;
-	bool with_targets = mode == RUN_SCREEN || mode == RUN_ONCE || mode == RUN_EVENTS || mode == RUN_DUMP ||
-			    mode == RUN_SERVE;
-	for (uint32_t i = 0; i < app->network->count; i++) {
-		const struct settings *s = app->network->settings[i];
-		for (size_t k = 0; k < s->endpoints.count; k++) {
-			struct endpoint_spec spec = s->endpoints.items[k];
-			spec.profile = i;
-			sampler_add(app->sampler, &spec);
-		}
-		for (size_t k = 0; with_targets && k < s->target_count; k++)
-			sampler_add(app->sampler, &(struct endpoint_spec){ .addr = s->targets[k].addr, .profile = i,
-									   .is_target = true });
-	}
-}
-
 static bool open_log(struct app *app, const char *path)
 {
 	struct buf err = BUF_INIT, place = BUF_INIT;
@@ -352,7 +333,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 		return false;
 	start_watchers(app);
 	add_targets(app, demo);
-	add_endpoints(app);
+	sampler_start(app->sampler, app);
 	app_history_open(app);
 	app->alert_command = alert_command_new(app);
 	app->server_logs = app_logs_new(app);

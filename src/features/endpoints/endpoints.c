@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/app.h"
 #include "base/clock.h"
 #include "base/loopback.h"
 #include "base/mem.h"
@@ -287,7 +288,11 @@ bool sampler_settled(struct sampler *s)
 	return true;
 }
 
-void sampler_add(struct sampler *s, const struct endpoint_spec *spec)
+/*
+ * Ignores a known address. A target is sampled only once it turns out not to be a member's own
+ * address.
+ */
+static void add_source(struct sampler *s, const struct endpoint_spec *spec)
 {
 	struct source **last = &s->sources, *source;
 
@@ -302,6 +307,29 @@ void sampler_add(struct sampler *s, const struct endpoint_spec *spec)
 	source->timer.data = source;
 	if (!spec->is_target)
 		activate(source);
+}
+
+/* Modes that do not display the topology have no use for the destinations of their targets. */
+void sampler_start(struct sampler *sampler, const struct app *app)
+{
+	enum run_mode mode = app->options->mode;
+	bool with_targets = mode == RUN_SCREEN || mode == RUN_ONCE || mode == RUN_EVENTS ||
+			    mode == RUN_DUMP || mode == RUN_SERVE;
+
+	for (uint32_t i = 0; i < app->network->count; i++) {
+		const struct settings *s = app->network->settings[i];
+
+		for (size_t k = 0; k < s->endpoints.count; k++) {
+			struct endpoint_spec spec = s->endpoints.items[k];
+
+			spec.profile = i;
+			add_source(sampler, &spec);
+		}
+		for (size_t k = 0; with_targets && k < s->target_count; k++)
+			add_source(sampler, &(struct endpoint_spec){.addr = s->targets[k].addr,
+								    .profile = i,
+								    .is_target = true});
+	}
 }
 
 struct sampler *sampler_new(const struct watch_config *config)

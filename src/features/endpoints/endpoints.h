@@ -3,24 +3,21 @@
  * result is an ASK_ENDPOINT observation. An endpoint has at most one connection at a time.
  *
  * After a change, the sampler reconnects immediately until the samples are conclusive. A target
- * that is not a member's own address is sampled too, at a lower rate.
+ * that is not a member's own address is sampled too, at a lower rate. analysis/endpoint judges the samples.
  */
 #ifndef ENDPOINTS_ENDPOINTS_H
 #define ENDPOINTS_ENDPOINTS_H
 
-#include "model/endpoint/endpoint_facts.h"
 #include "io/poll/watch.h"
 
+struct app;
 struct sampler;
 
 /* Uses the loop, model, profiles, timeout and sink of the configuration. */
 struct sampler *sampler_new(const struct watch_config *config);
 void sampler_free(struct sampler *s); /* s may be NULL */
-/*
- * Ignores a known address. A target is sampled only once it turns out not to be a member's own
- * address.
- */
-void sampler_add(struct sampler *s, const struct endpoint_spec *spec);
+/* Adds the configured endpoints and targets. */
+void sampler_start(struct sampler *sampler, const struct app *app);
 /* Starts to sample targets that are not a member's own address. Call it regularly. */
 void sampler_tick(struct sampler *s, int64_t interval_ms);
 /* True once each endpoint has a first result. */
