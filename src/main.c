@@ -10,7 +10,7 @@
 #include "app/app.h"
 #include "base/locale.h"
 #include "base/port.h"
-#include "features/demo/demo_process.h"
+#include "features/demo/demo.h"
 #include "app/switchover/guard.h"
 #include "app/net/network.h"
 #include "app/cli/run_lost_writes.h"
@@ -89,12 +89,12 @@ static void keep_memory_private(void)
 #endif
 }
 
-static int run_on(const struct options *o, const struct demo *demo)
+static int run_on(const struct options *o, struct demo *demo)
 {
 	struct network network;
 	struct buf err = BUF_INIT;
 	int status = EXIT_USAGE;
-	if (network_build(&network, o, demo, &err))
+	if (network_build(&network, o, demo != NULL ? demo_servers(demo) : NULL, &err))
 		status = app_run(o, &network, demo, &ui_screen_ops);
 	else
 		usage_error(buf_str(&err));
@@ -105,16 +105,16 @@ static int run_on(const struct options *o, const struct demo *demo)
 
 static int run_demo(const struct options *o)
 {
-	struct demo demo;
 	struct buf err = BUF_INIT;
-	if (!demo_start(&demo, o->demo, &err)) {
+	struct demo *demo = demo_new(o->demo, &err);
+	if (demo == NULL) {
 		fprintf(stderr, "redoubt: --demo: %s\n", buf_str(&err));
 		buf_free(&err);
 		return EXIT_UNAVAILABLE;
 	}
 	buf_free(&err);
-	int status = run_on(o, &demo);
-	demo_stop(&demo);
+	int status = run_on(o, demo);
+	demo_free(demo);
 	return status;
 }
 

@@ -11,13 +11,13 @@
 #include "app/output/logfile.h"
 #include "app/net/network.h"
 #include "config/options.h"
-#include "features/demo/demo_process.h"
 #include "model/model.h"
 #include "io/poll/watch.h"
 #include "output/output.h"
 #include "app/output/service_errors.h"
 #include "app/output/wait_notice.h"
 
+struct demo;
 struct detached_demotions;
 struct give_back;
 struct journal_scan;
@@ -76,8 +76,7 @@ struct app {
 	const struct network *network; /* how each deployment is reached */
 	bool has_new_topology; /* since the loop last slept */
 	struct secret_reload *secret_reload; /* NULL in a replay or demo */
-	const struct demo *demo;       /* --demo; NULL without */
-	struct demo_status demo_status; /* its servers; none without --demo */
+	struct demo *demo;             /* --demo; NULL without */
 	const struct screen_ops *screen;
 	struct ui *ui;                 /* NULL without a screen */
 	struct client_process *client; /* redis-cli, while it has the terminal; else NULL */
@@ -133,7 +132,7 @@ struct app {
 
 /* Runs the program as the options say on the network's targets and, with --demo, on the demo's.
  * Returns the exit status. */
-int app_run(const struct options *o, const struct network *network, const struct demo *demo,
+int app_run(const struct options *o, const struct network *network, struct demo *demo,
 	    const struct screen_ops *screen);
 
 /* "redoubt: WHAT could not be written: why" on standard error; returns the exit status for it. */

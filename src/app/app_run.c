@@ -238,7 +238,7 @@ static void start_watchers(struct app *app)
 	ev_signal_start(app->loop, &app->on_hup);
 }
 
-static void add_targets(struct app *app, const struct demo *demo)
+static void add_targets(struct app *app)
 {
 	const struct network *net = app->network;
 	size_t added = 0;
@@ -247,8 +247,8 @@ static void add_targets(struct app *app, const struct demo *demo)
 		for (size_t k = 0; k < s->target_count; k++, added++)
 			watch_add_target(app->watch, &s->targets[k].addr, (uint32_t)i, s->name);
 	}
-	for (size_t i = 0; demo != NULL && i < demo->target_count; i++, added++)
-		watch_add_target(app->watch, &demo->targets[i], 0, NULL);
+	for (size_t i = 0; net->temporary != NULL && i < net->temporary->target_count; i++, added++)
+		watch_add_target(app->watch, &net->temporary->targets[i], 0, NULL);
 	if (added == 0)
 		default_target_add(app);
 }
@@ -282,13 +282,11 @@ static bool start_replay(struct app *app)
 }
 
 static bool app_start(struct app *app, const struct options *o, const struct network *network,
-		      const struct demo *demo, bool subscribe)
+		      struct demo *demo, bool subscribe)
 {
 	app->options = o;
 	app->network = network;
 	app->demo = demo;
-	if (demo != NULL)
-		app->demo_status = demo->status;
 	app->loop = ev_default_loop(EVFLAG_AUTO);
 	app->interval_ms = o->interval_ms;
 	app->log_stream.next_seq = app->events_stream.next_seq = 1;
@@ -332,7 +330,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	if (o->record_file != NULL && !app_record_open(app))
 		return false;
 	start_watchers(app);
-	add_targets(app, demo);
+	add_targets(app);
 	sampler_start(app->sampler, app);
 	app_history_open(app);
 	app->alert_command = alert_command_new(app);
@@ -403,7 +401,7 @@ static int (*const modes[])(struct app *app) = {
 	[RUN_SERVE] = run_serve,
 };
 
-int app_run(const struct options *o, const struct network *network, const struct demo *demo,
+int app_run(const struct options *o, const struct network *network, struct demo *demo,
 	    const struct screen_ops *screen)
 {
 	struct app app = { .exit_status = 0, .screen = screen };

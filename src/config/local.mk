@@ -4,6 +4,7 @@ libconfig_a_SOURCES = \
 	src/config/configfile.c src/config/configfile.h \
 	src/config/configvalue.c src/config/configvalue.h \
 	src/config/connection_string.c src/config/connection_string.h \
+	src/config/demo_kind.h \
 	src/config/endpoint_setting.c src/config/endpoint_setting.h \
 	src/config/history_limits.c src/config/history_limits.h \
 	src/config/options.c src/config/options.h \

@@ -7,8 +7,8 @@
 #include <stdint.h>
 
 #include "config/configfile.h"
+#include "config/demo_kind.h"
 #include "config/history_limits.h"
-#include "features/demo/demo_process.h"
 #include "config/settings.h"
 
 /* As in sysexits.h */

@@ -19,7 +19,6 @@
 #include "views/dashboard/vitals.h"
 #include "features/replies/replies_view.h"
 
-#define DEMO_MUTED_FINDINGS "one-host" /* which is how the demo is meant to run */
 #define FRAME_MS         33   /* at most 30 frames a second */
 #define VALUES_GATHER_MS 60   /* the replies of one poll make one frame */
 /* All deployments are judged so often, for title and bell: with what got worse, with each frame that has new
@@ -573,7 +572,7 @@ void ui_tick(struct ui *ui)
 	ui_replay_tick(ui);
 	ui_replies_update(ui);
 	memkeys_follow_screen(ui->memkeys);
-	app_demo_tick(ui->app);
+	demo_tick(ui->app);
 	end_discovery(ui, now_ms);
 	if (now_ms - ui->attention_ms >= ATTENTION_LATE_MS)
 		pay_attention(ui, now_ms);

@@ -221,18 +221,6 @@ static void cancel_demotion(struct ui *ui, enum command cmd)
 	}
 }
 
-static void crash_demo_master(struct ui *ui, enum command cmd)
-{
-	struct action_context on = ui_action_context(ui);
-	const struct deployment *d = model_deployment(ui->app->model, on.deployment_id);
-	(void)cmd;
-	on.node_id = 0;
-	if (on.group_id == 0 && d != NULL && d->group_count > 0)
-		on.group_id = d->groups[0]->id;
-	if (!ui_refuses_past(ui) && !app_demo_run(ui->app, app_demo_port(ui->app, &on), "kill"))
-		app_notice(ui->app, HEALTH_UNKNOWN, "only a master of the demo can be crashed");
-}
-
 static void redraw(struct ui *ui, enum command cmd)
 {
 	(void)cmd;
@@ -285,7 +273,7 @@ static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 	[CMD_ACK] = ui_ack_key,
 	[CMD_ROLL] = ui_roll_command,
 	[CMD_CANCEL_DEMOTION] = cancel_demotion,
-	[CMD_DEMO_CRASH] = crash_demo_master,
+	[CMD_DEMO_CRASH] = demo_crash_command,
 	[CMD_REDRAW] = redraw,
 	[CMD_SUSPEND] = suspend,
 	[CMD_BACK] = go_back,

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "analysis/status_line/discovery.h"
 #include "features/doctor/doctor.h"
+#include "features/demo/demo.h"
 #include "features/memkeys/memkeys.h"
 #include "ui/crash.h"
 #include "ui/key_priority.h"
@@ -156,13 +157,6 @@ static void stop_watchers(struct ui *ui)
 	ev_signal_stop(loop, &ui->on_tstp);
 }
 
-static void show_demo_hint(struct app *app)
-{
-	char key[KEYMAP_HINT_BYTES];
-	app_notice(app, HEALTH_OK, "Demo: press %s to crash the master",
-		   keymap_hint(&app->options->config.keys, CMD_DEMO_CRASH, key));
-}
-
 struct ui *ui_open(struct app *app, struct buf *err)
 {
 	const struct options *o = app->options;
@@ -198,7 +192,7 @@ struct ui *ui_open(struct app *app, struct buf *err)
 	ui->opens_on_worst = app->replay == NULL && o->keys == NULL;
 	app->ui = ui;
 	if (app->demo != NULL && !ui->headless)
-		show_demo_hint(app);
+		demo_show_hint(app);
 	if (screen_notice(ui->screen)[0] != '\0')
 		app_notice(app, HEALTH_UNKNOWN, "%s", screen_notice(ui->screen));
 	return ui;

@@ -444,24 +444,6 @@ static const struct line_command line_commands[] = {
 };
 #define LINE_COMMANDS (sizeof(line_commands) / sizeof(line_commands[0]))
 
-static bool run_demo(struct ui *ui, const char *command, const char *operation, const char *name, struct buf *err)
-{
-	struct action_context on = ui_action_context(ui);
-	const struct node *n = node_by_name_or_address(ui->app->model, on.deployment_id, name, 0);
-	char addr[ENDPOINT_TEXT_BYTES];
-	text_format(addr, sizeof(addr), DEMO_HOST ":%s", name);
-	if (n == NULL) /* a port will do */
-		n = node_by_name_or_address(ui->app->model, on.deployment_id, addr, 0);
-	if (name[0] != '\0')
-		on = (struct action_context){ .node_id = n != NULL ? n->id : 0 };
-	if (name[0] == '\0' && app_demo_port(ui->app, &on) == 0) {
-		ui_offer_arguments(ui, command);
-		return true;
-	}
-	buf_addstr(err, "select or name a server of the demo");
-	return ui_refuses_past(ui) || app_demo_run(ui->app, app_demo_port(ui->app, &on), operation);
-}
-
 static const struct demo_command {
 	const char *name, *operation, *help;
 } demo_commands[] = {
@@ -627,7 +609,7 @@ static bool run(struct ui *ui, const char *name, const char *argument, struct bu
 		return c->run(ui, argument, err);
 	for (size_t i = 0; i < DEMO_COMMANDS; i++)
 		if (strcmp(name, demo_commands[i].name) == 0)
-			return run_demo(ui, name, demo_commands[i].operation, argument, err);
+			return demo_line_command(ui, name, demo_commands[i].operation, argument, err);
 	if (b != NULL && b->command == CMD_FAILOVER)
 		return run_failover(ui, argument, err);
 	if (b != NULL && argument[0] == '\0') {

@@ -98,7 +98,7 @@ static void add_demo(const struct ui *ui, struct action_menu *am, const char *se
 {
 	struct menu *menu = &am->menu;
 	for (size_t i = 0;
-	     menu->count < MENU_ENTRIES_MAX && app_demo_entry(ui->app, am->demo_port, i, &menu->entries[menu->count]); i++) {
+	     menu->count < MENU_ENTRIES_MAX && demo_menu_entry(ui->app, am->demo_port, i, &menu->entries[menu->count]); i++) {
 		if (strcmp(menu->entries[menu->count].name, selected) == 0)
 			menu->selected = menu->count;
 		am->kinds[menu->count++] = NULL;
@@ -221,8 +221,8 @@ void ui_menu_open(struct ui *ui)
 		return;
 	struct action_menu *am = mem_alloc(sizeof(*am));
 	const struct action_context selected = ui_action_context(ui);
-	app_demo_tick(ui->app);
-	am->demo_port = app_demo_port(ui->app, &selected);
+	demo_tick(ui->app);
+	am->demo_port = demo_port_of(ui->app, &selected);
 	aim_menu(ui, am);
 	fill(ui, am);
 	preselect(ui, am);
@@ -301,7 +301,7 @@ static void open_selected(struct ui *ui)
 	ui_menu_close(ui);
 	if (kind != NULL)
 		ui_open_dialog(ui, kind, &on, false);
-	else if (!app_demo_run(ui->app, demo_port, name))
+	else if (!demo_run_entry(ui->app, demo_port, name))
 		open_other(ui, name, &on);
 }
 

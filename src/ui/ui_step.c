@@ -79,7 +79,7 @@ void ui_open_step(struct ui *ui, const struct plan_step *step)
 
 	if (lead == LEAD_TO_ACTION)
 		open_dialog(ui, &q);
-	else if (app_demo_start_step(ui->app, step))
+	else if (demo_start_step(ui->app, step))
 		return;
 	else if (lead == LEAD_TO_HOST)
 		ui_answer_step(ui, step);

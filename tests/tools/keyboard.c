@@ -139,7 +139,7 @@ static struct ui *open_piped(struct app *app, struct buf *err)
 }
 
 /* --dump WxH runs the dashboard in that size. */
-int piped_app_run(const struct options *o, const struct network *network, const struct demo *demo,
+int piped_app_run(const struct options *o, const struct network *network, struct demo *demo,
 		  const struct screen_ops *screen)
 {
 	struct screen_ops piped = *screen;

@@ -83,7 +83,7 @@ static bool list_commands(struct ui *ui, struct buf *out, struct buf *err)
 	return out->len > 0;
 }
 
-int listing_app_run(const struct options *o, const struct network *network, const struct demo *demo,
+int listing_app_run(const struct options *o, const struct network *network, struct demo *demo,
 		    const struct screen_ops *screen)
 {
 	struct screen_ops listing = *screen;

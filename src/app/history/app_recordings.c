@@ -11,7 +11,6 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "features/demo/demo_process.h"
 #include "app/history/history_load.h"
 #include "app/history/history_shared.h"
 #include "app/history/history_store.h"
@@ -238,9 +237,9 @@ static const char *shared_directory(const struct options *o)
 }
 
 /* A demo's history is private, and is deleted with the demo's directory. */
-static void confine_to_demo(struct history_store_config *config, const struct demo *demo)
+static void confine_to_demo(struct history_store_config *config, const char *directory)
 {
-	config->directory = demo->folder;
+	config->directory = directory;
 	config->group = config->shared = NULL;
 	if (config->limits.bytes > DEMO_HISTORY_BYTES)
 		config->limits.bytes = DEMO_HISTORY_BYTES;
@@ -261,7 +260,7 @@ static void open_history_store(struct app *app, bool should_record, struct buf *
 	struct buf targets = BUF_INIT;
 
 	if (app->demo)
-		confine_to_demo(&config, app->demo);
+		confine_to_demo(&config, app->network->temporary->directory);
 	format_targets(app, &targets);
 	config.targets = buf_str(&targets);
 	app->history = history_store_open(&config, err);

@@ -192,17 +192,11 @@ static bool names_demo(const struct app *app)
 	return app->demo && (app->options->mode == RUN_SCREEN || app->options->mode == RUN_DUMP);
 }
 
-static void add_demo_names(const struct demo_status *demo, struct inventory *inv)
+static void add_demo_names(const char *labels, struct inventory *inv)
 {
-	struct buf line = BUF_INIT, err = BUF_INIT;
+	struct buf err = BUF_INIT;
 
-	for (size_t i = 0; i < demo->count; i++) {
-		buf_reset(&line);
-		buf_addf(&line, DEMO_HOST ":%d name=%s", demo->servers[i].port,
-			 demo->servers[i].name);
-		inventory_add(inv, buf_str(&line), &err);
-	}
-	buf_free(&line);
+	inventory_parse(inv, labels, strlen(labels), &err);
 	buf_free(&err);
 }
 
@@ -221,7 +215,7 @@ static bool start_profile(struct app *app, uint32_t profile, const struct settin
 	ev_timer_start(app->loop, &w->timer);
 	ev_prepare_start(app->loop, &w->relabel);
 	if (!s->nodes_file && names_demo(app))
-		add_demo_names(&app->demo_status, &w->file);
+		add_demo_names(app->network->temporary->labels, &w->file);
 	if (!s->nodes_file)
 		return true;
 	w->reading.path = mem_strdup(s->nodes_file);

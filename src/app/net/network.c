@@ -297,13 +297,14 @@ static bool add_profile(struct network *n, const struct options *o, const struct
 	return ok;
 }
 
-static void add_demo(struct network *n, const struct demo *demo)
+static void add_temporary(struct network *n, const struct temporary_servers *temporary)
 {
 	struct credentials *c = n->profiles[0].credentials;
-	credentials_set(c, CREDENTIAL_DATA, NULL, demo->data_password);
-	credentials_set(c, CREDENTIAL_SENTINEL, NULL, demo->sentinel_password);
-	note_own(n, demo->data_password, NULL);
-	note_own(n, demo->sentinel_password, NULL);
+	n->temporary = temporary;
+	credentials_set(c, CREDENTIAL_DATA, NULL, temporary->data_password);
+	credentials_set(c, CREDENTIAL_SENTINEL, NULL, temporary->sentinel_password);
+	note_own(n, temporary->data_password, NULL);
+	note_own(n, temporary->sentinel_password, NULL);
 }
 
 static void forget_variable(const char *name)
@@ -365,7 +366,7 @@ static bool is_installed(const char *program)
 	return process_find(&program, 1, path, sizeof(path));
 }
 
-bool network_build(struct network *n, const struct options *o, const struct demo *demo,
+bool network_build(struct network *n, const struct options *o, const struct temporary_servers *temporary,
 		   struct buf *err)
 {
 	const struct settings *s;
@@ -379,8 +380,8 @@ bool network_build(struct network *n, const struct options *o, const struct demo
 	if (n->count == 0)
 		ok = add_profile(n, o, &o->cli, err);
 	note_arguments(n, &o->cli);
-	if (ok && demo != NULL)
-		add_demo(n, demo);
+	if (ok && temporary != NULL)
+		add_temporary(n, temporary);
 	cli_name_set_installed(is_installed("redis-cli"), is_installed("valkey-cli"));
 	forget_variables(o);
 	for (size_t i = 0; ok && i < n->origin_count; i++)

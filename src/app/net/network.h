@@ -2,7 +2,6 @@
 #ifndef NET_NETWORK_H
 #define NET_NETWORK_H
 
-#include "features/demo/demo_process.h"
 #include "config/options.h"
 #include "io/net/tls.h"
 #include "io/poll/watch.h"
@@ -22,6 +21,15 @@ struct own_password {
 	bool is_default;      /* redis-cli and valkey-cli both take it from there */
 };
 
+/* Servers that this process has started itself, for --demo. Everything is borrowed. */
+struct temporary_servers {
+	const struct endpoint *targets;
+	size_t target_count;
+	const char *data_password, *sentinel_password;
+	const char *labels;    /* their names, as the text of a nodes file */
+	const char *directory; /* is deleted with them */
+};
+
 struct network {
 	size_t count;
 	const struct settings **settings; /* by profile number; borrowed from the options */
@@ -30,13 +38,14 @@ struct network {
 	size_t origin_count, origin_cap;
 	struct own_password *own;
 	size_t own_count, own_cap;
+	const struct temporary_servers *temporary; /* borrowed; NULL: there are none */
 	bool lacks_secret; /* a service has started without one: see secret_reload.h */
 };
 
 /* Reads password files, environment and certificates; asks on the terminal for --askpass. Profile 0
  * is the command line's when it names targets (or nobody does), else they are the selected deployments
- * in order. demo: NULL, or whose passwords are used. False with one line in err. */
-bool network_build(struct network *n, const struct options *o, const struct demo *demo,
+ * in order. temporary: NULL, or whose passwords are used. False with one line in err. */
+bool network_build(struct network *n, const struct options *o, const struct temporary_servers *temporary,
 		   struct buf *err);
 /* Prefers an exported one. NULL: only a file or a command has supplied that password. */
 const struct own_password *network_own_password(const struct network *n, const char *password);

@@ -1,12 +1,57 @@
 #include "features/demo/demo.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "app/app.h"
+#include "base/mem.h"
 #include "base/text.h"
 #include "features/demo/demo_process.h"
 #include "actions/plan/step_commands.h"
 #include "base/number.h"
+#include "ui/ui_offer.h"
+#include "ui/ui_private.h"
+
+struct demo {
+	struct demo_process process;
+	struct temporary_servers servers;
+	struct buf labels;
+};
+
+struct demo *demo_new(enum demo_kind kind, struct buf *err)
+{
+	struct demo *d = mem_alloc(sizeof(*d));
+	const struct demo_process *p = &d->process;
+
+	if (!demo_start(&d->process, kind, err)) {
+		free(d);
+		return NULL;
+	}
+	for (size_t i = 0; i < p->status.count; i++)
+		buf_addf(&d->labels, DEMO_HOST ":%d name=%s\n", p->status.servers[i].port,
+			 p->status.servers[i].name);
+	d->servers = (struct temporary_servers){.targets = p->targets,
+						.target_count = p->target_count,
+						.data_password = p->data_password,
+						.sentinel_password = p->sentinel_password,
+						.labels = buf_str(&d->labels),
+						.directory = p->folder};
+	return d;
+}
+
+void demo_free(struct demo *d)
+{
+	demo_stop(&d->process);
+	buf_free(&d->labels);
+	free(d);
+}
+
+const struct temporary_servers *demo_servers(const struct demo *d)
+{
+	return &d->servers;
+}
+
+/* --- the action menu and the plan ------------------------------------------------------------- */
 
 #define RUNNING (1u << DEMO_STATE_RUNNING)
 #define HUNG    (1u << DEMO_STATE_PAUSED)
@@ -35,9 +80,9 @@ static const struct operation {
 
 static const struct demo_server *server_at(const struct app *app, uint16_t port)
 {
-	for (size_t i = 0; i < app->demo_status.count; i++)
-		if (app->demo_status.servers[i].port == port)
-			return &app->demo_status.servers[i];
+	for (size_t i = 0; app->demo && i < app->demo->process.status.count; i++)
+		if (app->demo->process.status.servers[i].port == port)
+			return &app->demo->process.status.servers[i];
 	return NULL;
 }
 
@@ -60,7 +105,7 @@ static bool is_read_only(const struct app *app)
 	return app->options->read_only || app_settings(app, 0)->read_only;
 }
 
-uint16_t app_demo_port(const struct app *app, const struct action_context *on)
+uint16_t demo_port_of(const struct app *app, const struct action_context *on)
 {
 	const struct model *m = app->model;
 	const struct group *g = model_group(m, on->group_id);
@@ -71,7 +116,7 @@ uint16_t app_demo_port(const struct app *app, const struct action_context *on)
 	return n->addr.port;
 }
 
-bool app_demo_entry(const struct app *app, uint16_t port, size_t index, struct menu_entry *out)
+bool demo_menu_entry(const struct app *app, uint16_t port, size_t index, struct menu_entry *out)
 {
 	const struct demo_server *server = server_at(app, port);
 
@@ -93,7 +138,7 @@ bool app_demo_entry(const struct app *app, uint16_t port, size_t index, struct m
 	return false;
 }
 
-bool app_demo_run(struct app *app, uint16_t port, const char *name)
+bool demo_run_entry(struct app *app, uint16_t port, const char *name)
 {
 	size_t i = 0;
 
@@ -103,7 +148,7 @@ bool app_demo_run(struct app *app, uint16_t port, const char *name)
 		return false;
 	if (is_read_only(app))
 		app_notice(app, HEALTH_UNKNOWN, "redoubt is read-only");
-	else if (!demo_request(app->demo, name, port, 0))
+	else if (!demo_request(&app->demo->process, name, port, 0))
 		app_notice(app, HEALTH_WARNING, "the process that runs the demo does not respond");
 	return true;
 }
@@ -117,26 +162,70 @@ static void read_master_port(void *owner, const struct step_command *command)
 		*(uint16_t *)owner = (uint16_t)port;
 }
 
-bool app_demo_start_step(struct app *app, const struct plan_step *step)
+bool demo_start_step(struct app *app, const struct plan_step *step)
 {
 	if (!app->demo || step->kind != PLAN_START || !step->is_ready || is_read_only(app))
 		return false;
 	for (size_t i = 0; i < step->server_count; i++) {
 		const struct plan_step one = plan_step_at(step, i);
-		uint16_t port = app_demo_port(
+		uint16_t port = demo_port_of(
 			     app, &(struct action_context){.node_id = step->servers[i].node_id}),
 			 master_port = 0;
 
 		step_commands_each(app->model, &one, read_master_port, &master_port);
-		if (port == 0 || !demo_request(app->demo, "start", port, master_port))
+		if (port == 0 || !demo_request(&app->demo->process, "start", port, master_port))
 			return false;
 	}
 	return true;
 }
 
-void app_demo_tick(struct app *app)
+void demo_tick(struct app *app)
 {
-	while (app->demo && demo_read_status(app->demo, &app->demo_status))
-		if (app->demo_status.outcome[0])
-			app_notice(app, HEALTH_OK, "Demo: %s", app->demo_status.outcome);
+	while (app->demo && demo_read_status(&app->demo->process, &app->demo->process.status))
+		if (app->demo->process.status.outcome[0])
+			app_notice(app, HEALTH_OK, "Demo: %s", app->demo->process.status.outcome);
+}
+
+/* --- keys and commands ------------------------------------------------------------------------ */
+
+void demo_show_hint(struct app *app)
+{
+	char key[KEYMAP_HINT_BYTES];
+
+	app_notice(app, HEALTH_OK, "Demo: press %s to crash the master",
+		   keymap_hint(&app->options->config.keys, CMD_DEMO_CRASH, key));
+}
+
+void demo_crash_command(struct ui *ui, enum command cmd)
+{
+	struct action_context on = ui_action_context(ui);
+	const struct deployment *d = model_deployment(ui->app->model, on.deployment_id);
+
+	(void)cmd;
+	on.node_id = 0;
+	if (on.group_id == 0 && d != NULL && d->group_count > 0)
+		on.group_id = d->groups[0]->id;
+	if (!ui_refuses_past(ui) && !demo_run_entry(ui->app, demo_port_of(ui->app, &on), "kill"))
+		app_notice(ui->app, HEALTH_UNKNOWN, "only a master of the demo can be crashed");
+}
+
+bool demo_line_command(struct ui *ui, const char *command, const char *operation, const char *name,
+		       struct buf *err)
+{
+	struct action_context on = ui_action_context(ui);
+	const struct node *n = node_by_name_or_address(ui->app->model, on.deployment_id, name, 0);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	text_format(addr, sizeof(addr), DEMO_HOST ":%s", name);
+	if (n == NULL) /* a port will do */
+		n = node_by_name_or_address(ui->app->model, on.deployment_id, addr, 0);
+	if (name[0] != '\0')
+		on = (struct action_context){.node_id = n != NULL ? n->id : 0};
+	if (name[0] == '\0' && demo_port_of(ui->app, &on) == 0) {
+		ui_offer_arguments(ui, command);
+		return true;
+	}
+	buf_addstr(err, "select or name a server of the demo");
+	return ui_refuses_past(ui) ||
+	       demo_run_entry(ui->app, demo_port_of(ui->app, &on), operation);
 }

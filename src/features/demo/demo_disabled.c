@@ -1,7 +1,7 @@
 /* Stubs for builds with configure --disable-demo. */
 #include "features/demo/demo_process.h"
 
-bool demo_start(struct demo *d, enum demo_kind kind, struct buf *err)
+bool demo_start(struct demo_process *d, enum demo_kind kind, struct buf *err)
 {
 	(void)d;
 	(void)kind;
@@ -9,19 +9,20 @@ bool demo_start(struct demo *d, enum demo_kind kind, struct buf *err)
 	return false;
 }
 
-bool demo_request(const struct demo *d, const char *command, uint16_t port, uint16_t master_port)
+bool demo_request(const struct demo_process *d, const char *command, uint16_t port,
+		  uint16_t master_port)
 {
 	(void)d, (void)command, (void)port, (void)master_port;
 	return false;
 }
 
-bool demo_read_status(const struct demo *d, struct demo_status *out)
+bool demo_read_status(const struct demo_process *d, struct demo_status *out)
 {
 	(void)d, (void)out;
 	return false;
 }
 
-void demo_stop(struct demo *d)
+void demo_stop(struct demo_process *d)
 {
 	(void)d;
 }

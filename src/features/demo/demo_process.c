@@ -32,7 +32,7 @@ static bool receive(int fd, struct demo_message *message, int64_t deadline_ms)
 	}
 }
 
-static void take_over(struct demo *d, const struct demo_message *message)
+static void take_over(struct demo_process *d, const struct demo_message *message)
 {
 	memcpy(d->folder, message->folder, sizeof d->folder);
 	memcpy(d->targets, message->targets, sizeof d->targets);
@@ -42,7 +42,7 @@ static void take_over(struct demo *d, const struct demo_message *message)
 }
 
 /* Reports progress until the guard says that all is there, or why not. */
-static bool await_ready(struct demo *d, struct buf *err)
+static bool await_ready(struct demo_process *d, struct buf *err)
 {
 	int64_t deadline_ms = clock_mono_ms() + START_MS;
 	struct demo_message message;
@@ -70,7 +70,7 @@ static bool await_ready(struct demo *d, struct buf *err)
 	return false;
 }
 
-bool demo_start(struct demo *d, enum demo_kind kind, struct buf *err)
+bool demo_start(struct demo_process *d, enum demo_kind kind, struct buf *err)
 {
 	int fds[2];
 	pid_t pid;
@@ -102,7 +102,7 @@ bool demo_start(struct demo *d, enum demo_kind kind, struct buf *err)
 	return false;
 }
 
-bool demo_request(const struct demo *d, const char *command, uint16_t port, uint16_t master_port)
+bool demo_request(const struct demo_process *d, const char *command, uint16_t port, uint16_t master_port)
 {
 	struct demo_command packet = { "", "", master_port };
 
@@ -111,7 +111,7 @@ bool demo_request(const struct demo *d, const char *command, uint16_t port, uint
 	return send(d->pipe_fd, &packet, sizeof packet, MSG_DONTWAIT | MSG_NOSIGNAL) > 0;
 }
 
-bool demo_read_status(const struct demo *d, struct demo_status *out)
+bool demo_read_status(const struct demo_process *d, struct demo_status *out)
 {
 	struct demo_message message;
 
@@ -140,7 +140,7 @@ static bool guard_is_gone(int fd, int64_t deadline_ms)
 	return false;
 }
 
-void demo_stop(struct demo *d)
+void demo_stop(struct demo_process *d)
 {
 	if (d->guard_pid <= 0)
 		return;

@@ -15,8 +15,7 @@
 
 #include "base/buf.h"
 #include "base/endpoint.h"
-
-enum demo_kind { DEMO_NONE = 0, DEMO_SENTINEL = 1, DEMO_CLUSTER = 2, DEMO_ALL = 3 };
+#include "config/demo_kind.h"
 
 #define DEMO_MAX_TARGETS 4
 #define DEMO_MAX_NODES   16
@@ -35,25 +34,25 @@ struct demo_status {
 	char outcome[160]; /* of a demo_request; "": the report has another cause */
 };
 
-struct demo {
+struct demo_process {
 	int pipe_fd;               /* kept open while redoubt lives; close-on-exec */
 	int guard_pid;
 	char folder[128];          /* of configuration, data, logs, the control FIFO */
 	struct endpoint targets[DEMO_MAX_TARGETS]; /* one member of each deployment */
 	size_t target_count;
 	char data_password[40], sentinel_password[40]; /* the cluster takes data_password */
-	struct demo_status status; /* at the start */
+	struct demo_status status; /* the last one read */
 };
 
 /* Must be called before threads, loops or a screen exist. Progress goes to standard error, a line a
  * step. False with the reason in err (no redis-server found, ports, ...); nothing is left then. */
-bool demo_start(struct demo *d, enum demo_kind kind, struct buf *err);
+bool demo_start(struct demo_process *d, enum demo_kind kind, struct buf *err);
 /* Sends the guard a command for its server on that port. Never blocks. False: it could not be sent.
  * With a master_port other than 0, "start" starts the server as a replica. */
-bool demo_request(const struct demo *d, const char *command, uint16_t port, uint16_t master_port);
+bool demo_request(const struct demo_process *d, const char *command, uint16_t port, uint16_t master_port);
 /* Reads the guard's next report. Never blocks. False: there is none, and out is unchanged. */
-bool demo_read_status(const struct demo *d, struct demo_status *out);
+bool demo_read_status(const struct demo_process *d, struct demo_status *out);
 /* Asks the guard to end and waits until all servers are gone (at most 10 s). */
-void demo_stop(struct demo *d);
+void demo_stop(struct demo_process *d);
 
 #endif
