@@ -14,8 +14,7 @@
 #include "io/recording/local_entry.h"
 #include "io/recording/recorder.h"
 #include "app/recording/replay.h"
-#include "features/replies/last_replies.h"
-#include "features/replies/reply_feed.h"
+#include "features/replies/replies.h"
 #include "app/switchover/journal_scan.h"
 
 #define POLL_LAG_STEP_MS 250
@@ -121,8 +120,6 @@ unsigned app_observe(struct app *app, const struct observation *obs)
 	if (app->recorder != NULL)
 		recorder_add(app->recorder, app->model, obs);
 	history_store_add(app->history, app->model, obs);
-	if (app->last_replies != NULL)
-		last_replies_add(app->last_replies, app->model, obs);
 	if (app->reply_feed != NULL)
 		reply_feed_observe(app->reply_feed, app, obs);
 	unsigned topics = model_apply(app->model, obs);

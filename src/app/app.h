@@ -70,8 +70,7 @@ struct app {
 	struct history_loader *history_load;   /* the session before, as long as something of it is still to be played */
 	int64_t looked_ms; /* the history until then is no news; 0: there is none */
 	const struct credentials **secrets; /* that it keeps out */
-	struct last_replies *last_replies; /* NULL in a replay, and without a screen */
-	struct reply_feed *reply_feed; /* borrowed; NULL unless the Replies screen shows this app */
+	struct reply_feed *reply_feed; /* the screen's; NULL without one, and in a past that it has not shown */
 	struct replay *replay;         /* --replay; NULL live */
 	const struct network *network; /* how each deployment is reached */
 	bool has_new_topology; /* since the loop last slept */

@@ -17,7 +17,7 @@
 #include "io/recording/keyframe.h"
 #include "analysis/status_line/discovery.h"
 #include "views/dashboard/vitals.h"
-#include "features/replies/replies_view.h"
+#include "features/replies/replies.h"
 
 #define FRAME_MS         33   /* at most 30 frames a second */
 #define VALUES_GATHER_MS 60   /* the replies of one poll make one frame */
@@ -340,7 +340,7 @@ static void draw_screen(struct ui *ui)
 	c.risks = &ui->risks;
 	doctor_summarise(ui->doctor, &c, &ui->risks);
 	ui_theme_follow(ui);
-	ui_replies_update(ui);
+	replies_update(ui);
 	memkeys_follow_screen(ui->memkeys);
 	struct pane whole = pane_whole(ui->screen);
 	pane_fill(&whole, STYLE_TEXT);
@@ -570,7 +570,7 @@ void ui_tick(struct ui *ui)
 	ui_load_tick(ui);
 	ui_password_tick(ui);
 	ui_replay_tick(ui);
-	ui_replies_update(ui);
+	replies_update(ui);
 	memkeys_follow_screen(ui->memkeys);
 	demo_tick(ui->app);
 	end_discovery(ui, now_ms);

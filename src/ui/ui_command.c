@@ -7,6 +7,7 @@
 #include "features/demo/demo.h"
 #include "features/memkeys/memkeys.h"
 #include "features/reports/reports.h"
+#include "features/replies/replies.h"
 #include "ui/ui_cli.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_mouse.h"
@@ -263,7 +264,7 @@ static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 	[CMD_THEME] = pick_theme,
 	[CMD_WRITE] = write_report,
 	[CMD_COPY] = ui_copy,
-	[CMD_INFO] = ui_replies_open_selected,
+	[CMD_INFO] = replies_open_selected,
 	[CMD_MEMKEYS] = memkeys_command,
 	[CMD_CLI] = ui_cli_open_selected,
 	[CMD_PICTURE] = save_picture,
@@ -302,7 +303,7 @@ void ui_command(struct ui *ui, enum command cmd)
 {
 	struct view *v = ui_focused_view(ui);
 	struct view_context c = ui_context(ui);
-	if (cmd == CMD_NONE || ui_replies_command(ui, cmd))
+	if (cmd == CMD_NONE || replies_command(ui, cmd))
 		return;
 	/* Keys may be ahead of the frames. */
 	if (cmd == CMD_ENTER || (cmd == CMD_COPY && v->list.count == 0))

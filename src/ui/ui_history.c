@@ -395,7 +395,6 @@ bool ui_history_at(struct ui *ui, const char *time, struct buf *err)
 {
 	int64_t wall_ms;
 
-	ui_replies_unpin(ui);
 	if (ui->app->replay)
 		return ui_replay_at(ui, time, err);
 	return replay_parse_past(time, clock_wall_ms(), &wall_ms, err) &&

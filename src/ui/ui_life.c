@@ -8,6 +8,7 @@
 #include "features/doctor/doctor.h"
 #include "features/demo/demo.h"
 #include "features/memkeys/memkeys.h"
+#include "features/replies/replies.h"
 #include "ui/crash.h"
 #include "ui/key_priority.h"
 #include "ui/ui_cli.h"
@@ -177,7 +178,7 @@ struct ui *ui_open(struct app *app, struct buf *err)
 		return NULL;
 	}
 	ui_screens_open(ui);
-	ui_replies_init(ui);
+	app->reply_feed = replies_new(ui);
 	ui->memkeys = memkeys_new(ui);
 	ui->doctor = doctor_new(ui);
 	ui->replay = ui_replay_open(ui);
@@ -215,7 +216,8 @@ void ui_close(struct ui *ui)
 	ui_menu_close(ui);
 	ui_theme_close(ui);
 	attention_done(&ui->attention);
-	ui_replies_free(ui);
+	reply_feed_free(ui->app->reply_feed);
+	ui->app->reply_feed = NULL;
 	doctor_free(ui->doctor);
 	memkeys_free(ui->memkeys);
 	ui_screens_close(ui);
@@ -256,7 +258,7 @@ bool ui_dump(struct ui *ui, struct buf *out, struct buf *err)
 	for (size_t i = 0; i < count && !ui->app->quitting; i++) {
 		ui_key(ui, keys[i]);
 		await_replies(ui);
-		ui_replies_await(ui);
+		replies_await_dump(ui);
 		memkeys_await(ui->memkeys);
 		headless_frame(ui);
 	}

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "features/maintenance/maintenance.h"
 #include "features/probe/probe.h"
+#include "features/replies/replies.h"
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
 #include "features/reports/reports.h"
@@ -199,8 +200,14 @@ static bool run_info(struct ui *ui, const char *argument, struct buf *err)
 	const struct node *n = g == NULL && err->len == 0 ? node_named(ui, argument, err) : NULL;
 	if (n == NULL && g == NULL)
 		return false;
-	ui_replies_open(ui, n, g);
+	replies_open(ui, n, g);
 	return true;
+}
+
+static bool run_at(struct ui *ui, const char *argument, struct buf *err)
+{
+	replies_unpin(ui);
+	return ui_history_at(ui, argument, err);
 }
 
 /* --- the focused view -------------------------------------------------------------------------- */
@@ -417,7 +424,7 @@ static const struct line_command line_commands[] = {
 	{ "note", "TEXT", "add a note to the event log", KEYS_LIVE, run_note, NULL },
 	{ "answer", "NAME ANSWER", "a server is off, saved or gone (retire, remove)",
 	  KEYS_LIVE, ui_answer_open, ui_answer_complete },
-	{ "at", "TIME", "time travel: show an earlier moment", KEYS_ALWAYS, ui_history_at, NULL },
+	{ "at", "TIME", "time travel: show an earlier moment", KEYS_ALWAYS, run_at, NULL },
 	{ "speed", "N", "set the replay speed", KEYS_REPLAY, ui_replay_speed, NULL },
 	{ "node", "NAME", "show a server or master, by name or address", KEYS_ALWAYS, run_node, complete_node_or_master },
 	{ "info", "[SERVER]", "raw replies: INFO, SENTINEL, CLUSTER NODES", KEYS_ALWAYS, run_info, complete_node_or_master },

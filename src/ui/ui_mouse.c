@@ -7,7 +7,7 @@
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
 #include "ui/ui_theme.h"
-#include "features/replies/replies_view.h"
+#include "features/replies/replies.h"
 
 #define WHEEL_ROWS 3
 #define DOUBLE_MS  400

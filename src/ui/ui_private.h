@@ -18,7 +18,6 @@
 #include "ui/ui_history.h"
 #include "ui/ui_password.h"
 #include "ui/ui_replay.h"
-#include "features/replies/replies.h"
 #include "ui/ui_tabs.h"
 #include "views/view.h"
 
@@ -89,7 +88,6 @@ struct ui {
 	uint32_t node_id;         /* of the node's detail screen; 0: it is not open */
 	uint32_t dashboard_node;  /* whose details the dashboard shows */
 	struct ui_load load;
-	struct reply_feed *reply_feed;
 	struct memkeys *memkeys;
 	struct ui_place back[BACK_MAX]; /* the last one is the next */
 	size_t back_count;

@@ -4,7 +4,7 @@
 #include "features/maintenance/maintenance.h"
 #include "features/memkeys/memkeys.h"
 #include "ui/ui_private.h"
-#include "features/replies/replies_view.h"
+#include "features/replies/replies.h"
 
 const struct ui_screen ui_screens[] = {
 	{ '1', CMD_SCREEN_1, "Dashboard", "Dash", NULL, false },

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "app/app.h"
-#include "features/replies/last_replies.h"
+#include "features/replies/replies.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/number.h"
@@ -415,18 +415,17 @@ static void open_link(struct scan *s)
 /* The model lacks most parts of the memory, so they come from the text of the last poll. */
 static void note_memory(struct scan *s)
 {
-	struct reply_slot slot = {.node_id = s->result->source.master_id, .question = ASK_INFO};
+	uint32_t master_id = s->result->source.master_id;
+	char *info = reply_feed_last_info(s->app->reply_feed, master_id, s->result->started_ms);
 
-	app_want_full_info(s->app, slot.node_id);
-	last_replies_fill(s->app->last_replies, &slot, INT64_MAX, NULL, NULL);
-	if (slot.last.text && slot.last.at_ms >= s->result->started_ms) {
-		s->census->memory =
-		    memory_info_parse((struct span){slot.last.text, strlen(slot.last.text)});
+	app_want_full_info(s->app, master_id);
+	if (info) {
+		s->census->memory = memory_info_parse((struct span){info, strlen(info)});
 		if (s->awaits_memory)
 			app_redraw(s->app);
 		s->awaits_memory = false;
 	}
-	free(slot.last.text);
+	free(info);
 }
 
 struct scan *scan_start(struct app *app, const struct group *g, struct scan_result *result)

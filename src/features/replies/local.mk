@@ -6,7 +6,7 @@ libfeatures_a_SOURCES += \
 	src/features/replies/replies_layout.c \
 	src/features/replies/replies_private.h \
 	src/features/replies/replies_table.c \
-	src/features/replies/replies_view.c src/features/replies/replies_view.h \
+	src/features/replies/replies_view.c \
 	src/features/replies/reply_feed.c src/features/replies/reply_feed.h \
 	src/features/replies/reply_search.c src/features/replies/reply_search.h \
 	src/features/replies/reply_set.c src/features/replies/reply_set.h \

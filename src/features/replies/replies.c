@@ -1,11 +1,10 @@
 #include "features/replies/replies.h"
 
 #include "features/replies/reply_sources.h"
-#include "features/replies/last_replies.h"
 #include "features/replies/reply_feed.h"
 #include "ui/ui_private.h"
 #include "views/events/event_rows.h"
-#include "features/replies/replies_view.h"
+#include "features/replies/replies_private.h"
 #include "views/topology/topology.h"
 
 static struct reply_set *set_of(const struct ui *ui)
@@ -13,28 +12,17 @@ static struct reply_set *set_of(const struct ui *ui)
 	return replies_view_set(ui->views[SCREEN_REPLIES]);
 }
 
-void ui_replies_init(struct ui *ui)
+struct reply_feed *replies_new(struct ui *ui)
 {
-	ui->reply_feed = reply_feed_new(ui->app, set_of(ui));
-	if (!ui->app->replay)
-		ui->app->last_replies = last_replies_new();
+	return reply_feed_new(ui->app, set_of(ui));
 }
 
-void ui_replies_free(struct ui *ui)
-{
-	reply_feed_free(ui->reply_feed);
-	last_replies_free(ui->app->last_replies);
-	ui->app->reply_feed = NULL;
-	ui->app->last_replies = NULL;
-}
-
-void ui_replies_update(struct ui *ui)
+void replies_update(struct ui *ui)
 {
 	struct view *v = ui->views[SCREEN_REPLIES];
 
 	if (ui->current != SCREEN_REPLIES) {
-		ui->app->reply_feed = ui_shown_app(ui)->reply_feed = NULL;
-		reply_feed_reset(ui->reply_feed);
+		reply_feed_hide(ui->app->reply_feed);
 		return;
 	}
 	const struct view_context c = ui_context(ui);
@@ -46,23 +34,24 @@ void ui_replies_update(struct ui *ui)
 					   .is_frozen = ui->frozen,
 					   .question = replies_view_question(v)};
 
-	reply_feed_follow(ui->reply_feed, &shown);
+	reply_feed_follow(ui->app->reply_feed, &shown);
 }
 
-void ui_replies_await(struct ui *ui)
+void replies_await_dump(struct ui *ui)
 {
 	if (ui->current != SCREEN_REPLIES)
 		return;
-	reply_feed_await(ui->reply_feed); /* a search for an earlier key would prevent a new one */
-	ui_replies_update(ui);
-	reply_feed_await(ui->reply_feed);
+	reply_feed_await(
+	    ui->app->reply_feed); /* a search for an earlier key would prevent a new one */
+	replies_update(ui);
+	reply_feed_await(ui->app->reply_feed);
 	ui->views[SCREEN_REPLIES]->stale = true;
 }
 
 static void reload(struct ui *ui)
 {
-	reply_feed_reset(ui->reply_feed);
-	ui_replies_update(ui);
+	reply_feed_reset(ui->app->reply_feed);
+	replies_update(ui);
 	ui->views[SCREEN_REPLIES]->stale = true;
 }
 
@@ -81,7 +70,7 @@ static void open_evidence(struct ui *ui, uint32_t deployment_id, struct evidence
 	reload(ui);
 }
 
-void ui_replies_open(struct ui *ui, const struct node *n, const struct group *g)
+void replies_open(struct ui *ui, const struct node *n, const struct group *g)
 {
 	open_evidence(ui, n ? n->deployment_id : g->deployment_id,
 		      (struct evidence){reply_subject_of(ui_model(ui), n, g), ASK_INFO, ""});
@@ -117,7 +106,7 @@ static void open_row(struct ui *ui, const struct view *v)
 	const struct group *g = model_group(m, s.group_id);
 
 	if (!is_sentinels && (n || g)) {
-		ui_replies_open(ui, n, g);
+		replies_open(ui, n, g);
 		return;
 	}
 	start.subject = reply_subject_of(m, any_server(m, s.deployment_id, is_sentinels), NULL);
@@ -125,7 +114,7 @@ static void open_row(struct ui *ui, const struct view *v)
 	open_evidence(ui, s.deployment_id, start);
 }
 
-void ui_replies_open_selected(struct ui *ui, enum command cmd)
+void replies_open_selected(struct ui *ui, enum command cmd)
 {
 	struct view *v = ui_focused_view(ui);
 	const struct view_context c = ui_context(ui);
@@ -134,7 +123,7 @@ void ui_replies_open_selected(struct ui *ui, enum command cmd)
 
 	(void)cmd;
 	if (ui->current == SCREEN_REPLIES) {
-		ui_replies_unpin(ui);
+		replies_unpin(ui);
 		return;
 	}
 	ui_refresh_view(ui, v, &c);
@@ -149,7 +138,7 @@ void ui_replies_open_selected(struct ui *ui, enum command cmd)
 		open_row(ui, v);
 }
 
-void ui_replies_unpin(struct ui *ui)
+void replies_unpin(struct ui *ui)
 {
 	struct reply_subject *s = &set_of(ui)->subject;
 
@@ -169,11 +158,11 @@ static void seek_pinned_time(struct ui *ui)
 	if (ui->app->replay)
 		ui_replay_pause_at(ui, s->at_ms);
 	if (ui->app->replay || ui_history_seek(ui, s->wall_ms, &err))
-		ui_replies_unpin(ui);
+		replies_unpin(ui);
 	buf_free(&err);
 }
 
-bool ui_replies_command(struct ui *ui, enum command cmd)
+bool replies_command(struct ui *ui, enum command cmd)
 {
 	bool is_time_travel = cmd >= CMD_PLAY && cmd <= CMD_END;
 	bool is_step = cmd >= CMD_NEXT_EVENT && cmd <= CMD_REWIND;
@@ -183,7 +172,7 @@ bool ui_replies_command(struct ui *ui, enum command cmd)
 	if (is_step && set_of(ui)->subject.is_pinned)
 		seek_pinned_time(ui);
 	else if (is_time_travel)
-		ui_replies_unpin(ui);
+		replies_unpin(ui);
 	if (cmd == CMD_BY) {
 		set_of(ui)->subject.compares = !set_of(ui)->subject.compares;
 		reload(ui);

@@ -4,7 +4,8 @@
 #define REPLIES_REPLIES_PRIVATE_H
 
 #include "views/parts.h"
-#include "features/replies/replies_view.h"
+#include "features/replies/evidence.h"
+#include "features/replies/replies.h"
 
 #define REPLY_TABS 9
 
@@ -85,6 +86,12 @@ static inline struct replies *replies_of(const struct view *v)
 {
 	return (struct replies *)(void *)v;
 }
+
+/* Returns the set that the view shows and owns. The caller fills it, and makes the view stale. */
+struct reply_set *replies_view_set(struct view *v);
+/* Starts at that subject, command and fields. */
+void replies_view_open(struct view *v, const struct evidence *start);
+enum question replies_view_question(const struct view *v);
 
 void replies_build_table(struct replies *r, const struct view_context *c);
 /* Returns the text on which all cells agree that have one, or NULL. */

@@ -25,6 +25,8 @@ struct search_job {
 
 struct reply_feed {
 	struct app *app;
+	const struct app *shown;           /* only compared, since it may be gone; NULL: none */
+	struct last_replies *last_replies; /* NULL in a replay */
 	struct reply_set *set;
 	struct background_job *job; /* one at a time, so that a slow disk cannot pile up threads */
 	bool is_job_outdated;
@@ -40,6 +42,8 @@ struct reply_feed *reply_feed_new(struct app *app, struct reply_set *set)
 
 	f->app = app;
 	f->set = set;
+	if (!app->replay)
+		f->last_replies = last_replies_new();
 	return f;
 }
 
@@ -48,6 +52,12 @@ void reply_feed_reset(struct reply_feed *f)
 	reply_set_clear(f->set);
 	f->is_job_outdated = true;
 	f->repeat_ms = 0;
+}
+
+void reply_feed_hide(struct reply_feed *f)
+{
+	f->shown = NULL;
+	reply_feed_reset(f);
 }
 
 static void free_job(void *data)
@@ -61,6 +71,7 @@ static void free_job(void *data)
 void reply_feed_free(struct reply_feed *f)
 {
 	background_job_cancel(f->job, 0, free_job);
+	last_replies_free(f->last_replies);
 	free(f);
 }
 
@@ -75,7 +86,9 @@ static void mask_passwords(void *owner, char *text, size_t len)
 
 void reply_feed_observe(struct reply_feed *f, const struct app *from, const struct observation *obs)
 {
-	if (f->is_stopped || (from->replay && from->replay->jumps != f->jumps))
+	if (from == f->app && f->last_replies)
+		last_replies_add(f->last_replies, from->model, obs);
+	if (from != f->shown || f->is_stopped || (from->replay && from->replay->jumps != f->jumps))
 		return;
 	for (size_t i = 0; i < f->set->count; i++) {
 		struct reply_slot *slot = &f->set->slots[i];
@@ -87,6 +100,17 @@ void reply_feed_observe(struct reply_feed *f, const struct app *from, const stru
 		f->app->pending |= is_first ? PENDING_DRAW : TOPIC_VALUES;
 		f->at_ms = obs->recv_ms;
 	}
+}
+
+char *reply_feed_last_info(const struct reply_feed *f, uint32_t node_id, int64_t since_ms)
+{
+	struct reply_slot slot = {.node_id = node_id, .question = ASK_INFO};
+
+	last_replies_fill(f->last_replies, &slot, INT64_MAX, NULL, NULL);
+	if (slot.last.at_ms >= since_ms)
+		return slot.last.text;
+	free(slot.last.text);
+	return NULL;
 }
 
 /* --- the recordings --------------------------------------------------------------------------- */
@@ -168,7 +192,7 @@ static bool needs_search(const struct reply_set *set)
 /* True if `shown` has the clock and the node ids of the live model. */
 static bool is_this_session(const struct app *live, const struct app *shown)
 {
-	if (!live->last_replies)
+	if (live->replay)
 		return false;
 	return shown == live || (live->history && strcmp(history_store_path(live->history),
 							 recording_of(shown)) == 0);
@@ -177,7 +201,7 @@ static bool is_this_session(const struct app *live, const struct app *shown)
 static void fill_from_memory(struct reply_feed *f, size_t first_slot)
 {
 	for (size_t i = first_slot; i < f->set->count; i++) {
-		last_replies_fill(f->app->last_replies, &f->set->slots[i], f->at_ms, mask_passwords,
+		last_replies_fill(f->last_replies, &f->set->slots[i], f->at_ms, mask_passwords,
 				  f->app);
 		if (clock_mono_ms() < f->at_ms + UNWRITTEN_MS)
 			f->repeat_ms = f->at_ms + UNWRITTEN_MS;
@@ -236,13 +260,15 @@ static void move_to(struct reply_feed *f, const struct reply_moment *shown)
 	unsigned jumps = shown->app->replay ? shown->app->replay->jumps : 0;
 	bool is_stopped = s->is_pinned || shown->is_frozen;
 	bool has_resumed = f->is_stopped && !is_stopped;
+	/* Another past can have the address of the one before, but has no feed yet. */
+	bool is_same_app = shown->app == f->shown && shown->app->reply_feed == f;
 
-	if (shown->app->reply_feed != f || at_ms < f->at_ms || has_resumed)
+	if (!is_same_app || at_ms < f->at_ms || has_resumed)
 		reply_feed_reset(f);
 	else if (jumps != f->jumps ||
 		 (f->repeat_ms != 0 && !f->job && clock_mono_ms() >= f->repeat_ms))
 		search_again(f);
-	f->app->reply_feed = NULL;
+	f->shown = shown->app;
 	shown->app->reply_feed = f;
 	f->at_ms = at_ms;
 	f->wall_ms = s->is_pinned ? s->wall_ms : shown->wall_ms;

@@ -3,10 +3,8 @@
 #ifndef REPLIES_REPLY_FEED_H
 #define REPLIES_REPLY_FEED_H
 
+#include "features/replies/replies.h"
 #include "features/replies/reply_set.h"
-
-struct app;
-struct reply_feed;
 
 /* What the screen shows. */
 struct reply_moment {
@@ -20,14 +18,12 @@ struct reply_moment {
 
 /* The set is borrowed. */
 struct reply_feed *reply_feed_new(struct app *app, struct reply_set *set);
-void reply_feed_free(struct reply_feed *f);
-/* Call before each frame, and with each tick. Sets shown->app->reply_feed, which the caller resets
- * when that app is no longer shown. */
+/* Call before each frame, and with each tick. Sets shown->app->reply_feed. */
 void reply_feed_follow(struct reply_feed *f, const struct reply_moment *shown);
-/* Empties the set. Call it when the subject changes, or the screen closes. */
+/* Empties the set. Call it when the subject changes. */
 void reply_feed_reset(struct reply_feed *f);
-void reply_feed_observe(struct reply_feed *f, const struct app *from,
-			const struct observation *obs);
+/* Empties the set, and leaves it empty until the next reply_feed_follow. */
+void reply_feed_hide(struct reply_feed *f);
 /* For --dump: blocks until the search has ended and the servers have replied. */
 void reply_feed_await(struct reply_feed *f);
 

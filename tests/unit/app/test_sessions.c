@@ -6,7 +6,6 @@
 #include "app/net/password_request.h"
 #include "app/net/secret_reload.h"
 #include "app/recording/replay.h"
-#include "features/replies/last_replies.h"
 #include "features/replies/reply_feed.h"
 #include "base/mem.h"
 #include "io/recording/keyframe.h"
@@ -800,10 +799,9 @@ static void replies_come_from_memory_recordings_and_polls(void **state)
 		next(KIND_SENTINEL, has_recording ? "with --record" : "without a recording");
 		rig.keeps_history = false;
 		watch_for(15000, has_recording ? "--record ~/run.rec" : "");
-		p->app->last_replies = last_replies_new();
+		feed = p->app->reply_feed = reply_feed_new(p->app, &set);
 		rig_pass(2000);
 		set.subject = reply_subject_of(p->app->model, rig_node(p, VOTER), NULL);
-		feed = reply_feed_new(p->app, &set);
 		follow_replies(feed, &set, 1, true);
 		follow_replies(feed, &set, 15, false);
 		rig_refuse(VOTER, "SENTINEL SENTINELS *", RIG_NOPERM);
@@ -811,8 +809,6 @@ static void replies_come_from_memory_recordings_and_polls(void **state)
 		p->app->reply_feed = NULL;
 		reply_feed_reset(feed);
 		reply_feed_free(feed);
-		last_replies_free(p->app->last_replies);
-		p->app->last_replies = NULL;
 	}
 	rig_end("session/replies");
 }

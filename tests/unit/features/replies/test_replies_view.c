@@ -6,7 +6,7 @@
 #include "features/replies/reply_sources.h"
 #include "io/redis/reply.h"
 #include "features/replies/reply_text.h"
-#include "features/replies/replies_view.h"
+#include "features/replies/replies_private.h"
 
 struct fixture {
 	struct world w;
