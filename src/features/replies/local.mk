@@ -2,7 +2,6 @@ libfeatures_a_SOURCES += \
 	src/features/replies/evidence.c src/features/replies/evidence.h \
 	src/features/replies/last_replies.c src/features/replies/last_replies.h \
 	src/features/replies/replies.c src/features/replies/replies.h \
-	src/features/replies/replies_draw.c \
 	src/features/replies/replies_layout.c \
 	src/features/replies/replies_private.h \
 	src/features/replies/replies_table.c \

@@ -1,5 +1,5 @@
 /* Replies become a table (replies_table.c), its rows become lines of the screen's width
- * (replies_layout.c), and the visible lines are drawn (replies_draw.c). */
+ * (replies_layout.c), and the visible lines are drawn (replies_view.c). */
 #ifndef REPLIES_REPLIES_PRIVATE_H
 #define REPLIES_REPLIES_PRIVATE_H
 
@@ -98,7 +98,5 @@ void replies_build_table(struct replies *r, const struct view_context *c);
 const char *replies_common_value(const struct replies *r, const struct reply_row *row);
 bool replies_row_differs(const struct replies *r, const struct reply_row *row);
 void replies_layout(struct replies *r);
-void replies_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
-const struct reply_row *replies_selected_row(const struct replies *r); /* or NULL */
 
 #endif
