@@ -3,7 +3,9 @@
  * result is an ASK_ENDPOINT observation. An endpoint has at most one connection at a time.
  *
  * After a change, the sampler reconnects immediately until the samples are conclusive. A target
- * that is not a member's own address is sampled too, at a lower rate. analysis/endpoint judges the samples.
+ * that is not a member's own address is sampled too, at a lower rate.
+ *
+ * The core judges the samples (analysis/endpoint).
  */
 #ifndef ENDPOINTS_ENDPOINTS_H
 #define ENDPOINTS_ENDPOINTS_H

@@ -1,4 +1,4 @@
-/* The Replies screen's tabs, filter and keys. */
+/* The Replies screen's tabs, filter, keys and drawing. */
 #include <stdlib.h>
 
 #include "features/replies/reply_sources.h"
