@@ -9,6 +9,7 @@
 #include "features/demo/demo_process.h"
 #include "actions/plan/step_commands.h"
 #include "base/number.h"
+#include "model/inventory/node_labels.h"
 #include "ui/ui_offer.h"
 #include "ui/ui_private.h"
 
