@@ -13,6 +13,7 @@ libio_a_SOURCES += \
 	src/io/net/link_route.c src/io/net/link_route.h \
 	src/io/net/listens.c src/io/net/listens.h \
 	src/io/net/local_socket.c src/io/net/local_socket.h \
+	src/io/net/replconf.c src/io/net/replconf.h \
 	src/io/net/resolver.c src/io/net/resolver.h \
 	src/io/net/reverse_lookup.c src/io/net/reverse_lookup.h \
 	src/io/net/socket_watchdog.c src/io/net/socket_watchdog.h \

@@ -8,8 +8,9 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "io/net/link_route.h"
+#include "io/net/replconf.h"
 #include "io/net/resolver.h"
-#include "io/net/tail.h"
+#include "model/lost_writes/stream_readers.h"
 
 #define TIMEOUT_MS 5000
 
@@ -41,7 +42,8 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 {
 	(void)error;
 	(void)reason;
-	if (state >= LINK_FAILED || (state == LINK_UP && !tail_send_name(l, REQUEST_NAME)))
+	if (state >= LINK_FAILED ||
+	    (state == LINK_UP && !replconf_send_name(l, READER_PREFIX, REQUEST_NAME)))
 		close_all(owner);
 }
 

@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "io/net/link_route.h"
 #include "io/net/psync.h"
+#include "io/net/replconf.h"
 #include "io/net/resolver.h"
 #include "io/net/socket_watchdog.h"
 #include "io/net/stream_slot.h"
@@ -41,9 +42,6 @@
 
 #define NO_SLOT  "other redoubts already read this server's stream"
 #define TOO_SLOW "redoubt could not keep up, and stopped reading to spare the server's memory"
-
-/* 65536 is an invalid port, so Sentinels and redoubt do not list the tail as a replica. */
-#define NO_PORT "65536"
 
 static const char getack[] = "*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n";
 #define GETACK_LEN (sizeof(getack) - 1)
@@ -180,22 +178,6 @@ static void send_request(struct tail *t, enum request request, int argc, const c
 		finish(t, "its connection was lost");
 }
 
-/* With "capa eof" most servers delay a full resync, so closing the connection cancels an unwanted
- * resync. */
-static bool send_name(struct link *l, const char *address, uint32_t tag)
-{
-	const char *const name[] = {"REPLCONF",   "listening-port", NO_PORT,
-				    "ip-address", address,          "capa",
-				    "eof",        "capa",           "psync2"};
-
-	return link_ask_argv(l, (int)(sizeof(name) / sizeof(*name)), name, tag);
-}
-
-bool tail_send_name(struct link *l, uint32_t tag)
-{
-	return send_name(l, READER_PREFIX, tag);
-}
-
 /* Returns another tail that has a stream from the same server, or NULL. */
 static struct tail *find_feeder(const struct tail *t)
 {
@@ -225,7 +207,7 @@ static void start_handshake(struct tail *t)
 		name[OLD_NAME_BYTES - 1] = '\0';
 	if (t->slot && !find_feeder(t))
 		stream_slot_claim(t->slot);
-	if (send_name(t->link, name, REQUEST_NAME))
+	if (replconf_send_name(t->link, name, REQUEST_NAME))
 		request_info(t);
 	else
 		finish(t, "its connection was lost");

@@ -79,9 +79,6 @@ struct tail_config {
 	void *owner;
 };
 
-/* Sends the REPLCONF that identifies a connection as redoubt's; call before PSYNC. `tag` is passed
- * to the link's reply callback. Returns false if the command could not be sent. */
-bool tail_send_name(struct link *l, uint32_t tag);
 struct tail *tail_new(const struct tail_config *config);
 /* Starts reading the replication stream, for a tail that was created with is_standby. */
 void tail_start(struct tail *t, const char *reason);
