@@ -97,23 +97,6 @@ libactions_a_SOURCES += \
 	src/actions/inventory/operator_warning.c src/actions/inventory/operator_warning.h
 
 libactions_a_SOURCES += \
-	src/actions/lost_writes/command_words.h \
-	src/actions/lost_writes/db_proof.c src/actions/lost_writes/db_proof.h \
-	src/actions/lost_writes/dump_payload.c src/actions/lost_writes/dump_payload.h \
-	src/actions/lost_writes/effects.c src/actions/lost_writes/effects.h \
-	src/actions/lost_writes/export.c src/actions/lost_writes/export.h \
-	src/actions/lost_writes/field_expiry.c src/actions/lost_writes/field_expiry.h \
-	src/actions/lost_writes/footprint.c src/actions/lost_writes/footprint.h \
-	src/actions/lost_writes/key_changes.c src/actions/lost_writes/key_changes.h \
-	src/actions/lost_writes/key_rules.c src/actions/lost_writes/key_rules.h \
-	src/actions/lost_writes/key_table.c src/actions/lost_writes/key_table.h \
-	src/actions/lost_writes/plan.c src/actions/lost_writes/plan.h \
-	src/actions/lost_writes/rewrite.c src/actions/lost_writes/rewrite.h \
-	src/actions/lost_writes/secure_pages.c src/actions/lost_writes/secure_pages.h \
-	src/actions/lost_writes/ttl.c src/actions/lost_writes/ttl.h \
-	src/actions/lost_writes/write_buffer.c src/actions/lost_writes/write_buffer.h
-
-libactions_a_SOURCES += \
 	src/actions/switchover/client_impact.c src/actions/switchover/client_impact.h \
 	src/actions/switchover/cluster_switchover.c src/actions/switchover/cluster_switchover.h \
 	src/actions/switchover/direct_dialog.c \

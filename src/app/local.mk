@@ -34,7 +34,6 @@ libapp_a_SOURCES += \
 	src/app/cli/run_commands.h \
 	src/app/cli/run_confirm.c src/app/cli/run_confirm.h \
 	src/app/cli/run_find.c src/app/cli/run_find.h \
-	src/app/cli/run_lost_writes.c src/app/cli/run_lost_writes.h \
 	src/app/cli/run_output.c src/app/cli/run_output.h \
 	src/app/cli/run_repair.c \
 	src/app/cli/run_switchover.c \
@@ -54,33 +53,6 @@ libapp_a_SOURCES += \
 
 libapp_a_SOURCES += \
 	src/app/inventory/inventory_watch.c src/app/inventory/inventory_watch.h
-
-libapp_a_SOURCES += \
-	src/app/lost_writes/conflict_tracker.c src/app/lost_writes/conflict_tracker.h \
-	src/app/lost_writes/control_dialog.c src/app/lost_writes/control_dialog.h \
-	src/app/lost_writes/control_socket.c src/app/lost_writes/control_socket.h \
-	src/app/lost_writes/dialog_state.c src/app/lost_writes/dialog_state.h \
-	src/app/lost_writes/give_back.c src/app/lost_writes/give_back.h \
-	src/app/lost_writes/give_back_batch.c \
-	src/app/lost_writes/give_back_dialog.c \
-	src/app/lost_writes/give_back_list.c \
-	src/app/lost_writes/give_back_plan.c \
-	src/app/lost_writes/give_back_private.h \
-	src/app/lost_writes/give_back_probe.c \
-	src/app/lost_writes/give_back_remote.c \
-	src/app/lost_writes/give_back_save.c \
-	src/app/lost_writes/given_check.c src/app/lost_writes/given_check.h \
-	src/app/lost_writes/keep_permits.c src/app/lost_writes/keep_permits.h \
-	src/app/lost_writes/old_stream.c src/app/lost_writes/old_stream.h \
-	src/app/lost_writes/peer_poller.c src/app/lost_writes/peer_poller.h \
-	src/app/lost_writes/peer_writes.c src/app/lost_writes/peer_writes.h \
-	src/app/lost_writes/prefetch.c src/app/lost_writes/prefetch.h \
-	src/app/lost_writes/replica_progress.c src/app/lost_writes/replica_progress.h \
-	src/app/lost_writes/service_command.c src/app/lost_writes/service_command.h \
-	src/app/lost_writes/stream_log.c src/app/lost_writes/stream_log.h \
-	src/app/lost_writes/write_list.c src/app/lost_writes/write_list.h \
-	src/app/lost_writes/write_set.c src/app/lost_writes/write_set.h \
-	src/app/lost_writes/write_store.c src/app/lost_writes/write_store.h
 
 libapp_a_SOURCES += \
 	src/app/net/ambiguity.c src/app/net/ambiguity.h \

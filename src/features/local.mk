@@ -13,3 +13,4 @@ include src/features/alert_command/local.mk
 include src/features/probe/local.mk
 include src/features/endpoints/local.mk
 include src/features/demo/local.mk
+include src/features/lost_writes/local.mk

@@ -16,12 +16,8 @@ libio_a_SOURCES += \
 	src/io/net/replconf.c src/io/net/replconf.h \
 	src/io/net/resolver.c src/io/net/resolver.h \
 	src/io/net/reverse_lookup.c src/io/net/reverse_lookup.h \
-	src/io/net/socket_watchdog.c src/io/net/socket_watchdog.h \
 	src/io/net/socks.c src/io/net/socks.h \
 	src/io/net/stream.c src/io/net/stream.h \
-	src/io/net/stream_slot.c src/io/net/stream_slot.h \
-	src/io/net/psync.c src/io/net/psync.h \
-	src/io/net/tail.c src/io/net/tail.h \
 	src/io/net/tls.c src/io/net/tls.h \
 	src/io/net/tls_names.c src/io/net/tls_names.h \
 	src/io/net/tls_trust.c src/io/net/tls_trust.h

@@ -15,8 +15,6 @@ libui_a_SOURCES = \
 	src/ui/ui_answer.c \
 	src/ui/ui_members.c src/ui/ui_members.h \
 	src/ui/ui_dialog.c src/ui/ui_dialog.h \
-	src/ui/ui_give_back.c \
-	src/ui/ui_keep_writes.c src/ui/ui_keep_writes.h \
 	src/ui/ui_help.c src/ui/ui_help.h \
 	src/ui/ui_history.c src/ui/ui_history.h \
 	src/ui/ui_life.c \

@@ -13,7 +13,7 @@
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
 #include "features/reports/reports.h"
-#include "ui/ui_keep_writes.h"
+#include "features/lost_writes/ui_keep_writes.h"
 #include "ui/ui_members.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_offer.h"

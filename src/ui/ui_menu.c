@@ -6,7 +6,7 @@
 
 #include "features/maintenance/maintenance.h"
 #include "model/inventory/node_labels.h"
-#include "app/lost_writes/write_store.h"
+#include "features/lost_writes/write_store.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "features/demo/demo.h"

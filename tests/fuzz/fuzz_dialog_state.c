@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "app/lost_writes/dialog_state.h"
+#include "features/lost_writes/dialog_state.h"
 #include "fuzz.h"
 
 void fuzz_dialog_state(const uint8_t *data, size_t size)

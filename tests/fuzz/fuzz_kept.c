@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "actions/lost_writes/export.h"
+#include "features/lost_writes/export.h"
 
 #define BUFFER_BYTES ((size_t)1 << 20)
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "io/net/tail.h"
+#include "features/lost_writes/tail.h"
 #include "io/redis/credentials.h"
 
 static bool on_data(const char *data, size_t len, void *owner)

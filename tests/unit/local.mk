@@ -5,8 +5,8 @@ UNIT_TESTS = \
 	tests/unit/io/poll/test_watch \
 	tests/unit/features/alert_command/test_alerts \
 	tests/unit/actions/consent/test_every_step \
-	tests/unit/io/net/test_tail \
 	tests/unit/features/probe/test_probe \
+	tests/unit/features/lost_writes/test_tail \
 	tests/unit/io/net/test_link
 UNIT_TESTS += \
 	tests/unit/actions/action/test_action \
@@ -140,28 +140,28 @@ UNIT_TESTS += \
 	tests/unit/model/load/test_slow_calls \
 	tests/unit/analysis/load/test_slow_hints \
 	tests/unit/analysis/lost_writes/test_divergence \
-	tests/unit/app/lost_writes/test_control_socket \
-	tests/unit/app/lost_writes/test_peers \
-	tests/unit/app/lost_writes/test_give_back \
-	tests/unit/app/lost_writes/test_early_reading \
-	tests/unit/app/lost_writes/test_keep_permits \
-	tests/unit/app/lost_writes/test_keeping \
-	tests/unit/actions/lost_writes/test_key_changes \
-	tests/unit/actions/lost_writes/test_key_rules \
+	tests/unit/features/lost_writes/test_control_socket \
+	tests/unit/features/lost_writes/test_peers \
+	tests/unit/features/lost_writes/test_give_back \
+	tests/unit/features/lost_writes/test_early_reading \
+	tests/unit/features/lost_writes/test_keep_permits \
+	tests/unit/features/lost_writes/test_keeping \
+	tests/unit/features/lost_writes/test_key_changes \
+	tests/unit/features/lost_writes/test_key_rules \
 	tests/unit/model/lost_writes/test_lost_writes \
 	tests/unit/model/lost_writes/test_stream_readers \
-	tests/unit/app/lost_writes/test_lost_writes_outputs \
-	tests/unit/actions/lost_writes/test_plan \
-	tests/unit/app/lost_writes/test_prefetch \
-	tests/unit/app/lost_writes/test_replica_progress \
-	tests/unit/app/lost_writes/test_service_command \
-	tests/unit/actions/lost_writes/test_rewrite \
-	tests/unit/actions/lost_writes/test_write_buffer \
-	tests/unit/actions/lost_writes/test_write_buffer_offsets \
 	tests/unit/features/maintenance/test_fault_domains \
 	tests/unit/features/maintenance/test_host \
 	tests/unit/analysis/host/test_nearby \
 	tests/unit/features/maintenance/test_one_verdict \
+	tests/unit/output/test_lost_writes_outputs \
+	tests/unit/features/lost_writes/test_plan \
+	tests/unit/features/lost_writes/test_prefetch \
+	tests/unit/features/lost_writes/test_replica_progress \
+	tests/unit/features/lost_writes/test_service_command \
+	tests/unit/features/lost_writes/test_rewrite \
+	tests/unit/features/lost_writes/test_write_buffer \
+	tests/unit/features/lost_writes/test_write_buffer_offsets \
 	tests/unit/app/net/test_password_request \
 	tests/unit/features/maintenance/test_roll \
 	tests/unit/features/maintenance/test_stop_check \
@@ -330,7 +330,7 @@ libunit_a_SOURCES = \
 	tests/unit/helpers/contradictions.c \
 	tests/unit/helpers/link_owner.c \
 	tests/unit/helpers/live.c \
-	tests/unit/helpers/lost_writes_run.c \
+	tests/unit/features/lost_writes/lost_writes_run.c \
 	tests/unit/helpers/moment.c \
 	tests/unit/helpers/outage.c \
 	tests/unit/helpers/outage_cases.c \

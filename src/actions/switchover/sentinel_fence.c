@@ -9,7 +9,7 @@
  * replicas (src/app/switchover/placeholder_replicas.h). They keep the fence open for as long as
  * redoubt's connections are, and so for as long as the queued demotion holds.
  *
- * The master counts a tail (src/io/net/tail.h) of any redoubt as a replica, too. The fence does
+ * The master counts a tail (src/features/lost_writes/tail.h) of any redoubt as a replica, too. The fence does
  * not, so it cannot close when the tail leaves; and the tail leaves at its redoubt's next poll,
  * which comes before the pause expires.
  */

@@ -7,7 +7,7 @@
 #include "app/action/app_actions_private.h"
 #include "app/action/app_demotion.h"
 #include "app/app.h"
-#include "app/lost_writes/write_store.h"
+#include "features/lost_writes/write_store.h"
 #include "app/switchover/supervisor.h"
 #include "base/clock.h"
 #include "base/text.h"

@@ -4,7 +4,7 @@
 #include "app/action/app_actions_private.h"
 #include "app/action/detached_demotions.h"
 #include "app/app.h"
-#include "app/lost_writes/write_store.h"
+#include "features/lost_writes/write_store.h"
 #include "base/clock.h"
 #include "base/text.h"
 

@@ -3,7 +3,7 @@
 #include "app/action/app_actions_private.h"
 #include "app/action/app_demotion.h"
 #include "app/app.h"
-#include "app/lost_writes/write_store.h"
+#include "features/lost_writes/write_store.h"
 #include "base/clock.h"
 
 void app_keeping_start(struct app *app, struct app_action *slot)

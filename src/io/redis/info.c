@@ -248,7 +248,7 @@ static void replica_line(struct info_facts *out, const char *s, size_t len)
 			number_parse(value, value_len, 0, INT64_MAX, &r.lag_s);
 		}
 	}
-	/* A redoubt that reads along (io/net/tail.h) is nobody's replica. */
+	/* A redoubt that reads along (features/lost_writes/tail.h) is nobody's replica. */
 	if (port == READER_PORT) {
 		out->connected_slaves -= out->connected_slaves > 0;
 		if (ip)

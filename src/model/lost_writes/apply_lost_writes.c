@@ -1,5 +1,5 @@
 /* Applies the write store's reports on lost writes to the model. The store
- * (src/app/lost_writes/write_store.h) reports every change of a counter, but only significant
+ * (src/features/lost_writes/write_store.h) reports every change of a counter, but only significant
  * changes become events. */
 #include <stdlib.h>
 #include <string.h>

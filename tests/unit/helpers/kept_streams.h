@@ -3,8 +3,8 @@
 #define TESTS_KEPT_STREAMS_H
 
 #include "captured.h"
-#include "actions/lost_writes/key_rules.h"
-#include "actions/lost_writes/write_buffer.h"
+#include "features/lost_writes/key_rules.h"
+#include "features/lost_writes/write_buffer.h"
 
 #define STREAM_WALL_MS INT64_C(1700000000000)
 #define STREAM_ROOM    ((size_t)4 << 20)

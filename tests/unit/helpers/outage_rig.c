@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "features/server_logs/server_logs.h"
-#include "app/cli/run_lost_writes.h"
+#include "features/lost_writes/run_lost_writes.h"
 #include "app/switchover/guard.h"
 #include "base/clock.h"
 #include "base/mem.h"

@@ -5,9 +5,9 @@
 
 #include "features/maintenance/maintenance_private.h"
 #include "tests/unit/helpers/places.h"
-#include "app/lost_writes/give_back.h"
-#include "app/lost_writes/write_store.h"
 #include "features/maintenance/drain.h"
+#include "features/lost_writes/give_back.h"
+#include "features/lost_writes/write_store.h"
 #include "app/net/network.h"
 #include "ui/ui_private.h"
 
