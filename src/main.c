@@ -13,8 +13,8 @@
 #include "features/demo/demo.h"
 #include "app/switchover/guard.h"
 #include "app/net/network.h"
-#include "features/lost_writes/run_lost_writes.h"
 #include "config/options.h"
+#include "features/lost_writes/lost_writes.h"
 #include "ui/ui.h"
 #include "features/server_logs/server_logs.h"
 

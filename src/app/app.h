@@ -19,11 +19,8 @@
 
 struct demo;
 struct detached_demotions;
-struct give_back;
 struct journal_scan;
-struct write_store;
-struct control_socket;
-struct peer_poller;
+struct keeper;
 struct history_loader;
 struct ack_store;
 struct family_store;
@@ -105,12 +102,7 @@ struct app {
 	struct role_store *role_store; /* NULL: unsaved roles are not shared */
 	char unsaved_newcomer[ID_BYTES]; /* run id of a new replica that is no node yet; or "" */
 	struct maintenance *maintenance;
-	struct write_store *write_store;         /* of old masters' writes; NULL: none are kept */
-	struct give_back *give_back;   /* those that somebody decides on, or that go back; NULL none */
-	struct control_socket *control_socket;   /* where --give-back and --lost-writes ask; NULL: they cannot */
-	struct control_socket *shared_socket;    /* where other users' dashboards ask a service; NULL: nowhere */
-	struct service_command *service_command; /* NULL unless this is a service that keeps writes */
-	struct peer_poller *peer_poller; /* other redoubts of the same user; NULL: nothing is kept */
+	struct keeper *keeper;         /* of lost writes; NULL unless this is a live dashboard or a service */
 	ev_timer tick;
 	ev_signal on_int, on_term, on_hup;
 	ev_prepare flush;

@@ -19,17 +19,13 @@
 #include "features/alert_command/alert_command.h"
 #include "features/serve/serve.h"
 #include "app/client/client_process.h"
+#include "features/lost_writes/lost_writes.h"
 #include "features/maintenance/maintenance.h"
 #include "features/endpoints/endpoints.h"
 #include "app/hangup.h"
 #include "app/history/app_recordings.h"
 #include "app/history/history_load.h"
 #include "app/inventory/inventory_watch.h"
-#include "features/lost_writes/control_socket.h"
-#include "features/lost_writes/give_back.h"
-#include "features/lost_writes/peer_poller.h"
-#include "features/lost_writes/service_command.h"
-#include "features/lost_writes/write_store.h"
 #include "app/net/cli_call.h"
 #include "app/net/default_target.h"
 #include "app/net/name_lookups.h"
@@ -56,7 +52,7 @@ static unsigned app_sink(const struct observation *obs, void *owner)
 	if (app->prober != NULL && (topics & (TOPIC_NODES | TOPIC_TOPOLOGY)))
 		prober_follow(app->prober);
 	if (topics & (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH))
-		write_store_model_changed(app->write_store);
+		write_store_model_changed(keeper_store(app));
 	app->has_new_topology |= (topics & TOPIC_TOPOLOGY) != 0;
 	if (topics & TOPIC_NODES) {
 		inventory_watch_nodes_changed(app);
@@ -76,49 +72,6 @@ static unsigned app_sink(const struct observation *obs, void *owner)
 	return topics;
 }
 
-/* --- kept writes ----------------------------------------------------------------------- */
-
-/* Where somebody can be asked what becomes of them. */
-static void start_keeper(struct app *app)
-{
-	const struct options *o = app->options;
-	struct buf err = BUF_INIT;
-	bool keeps_writes = o->keep_writes != KEEP_NEVER;
-	doctor_set_session((struct doctor_session){ o->keep_writes == KEEP_ALWAYS, !app->demo && getenv("KUBERNETES_SERVICE_HOST") });
-	if (o->mode != RUN_SCREEN && o->mode != RUN_SERVE)
-		return;
-	if (keeps_writes) {
-		app->write_store = write_store_new(app);
-		app->peer_poller = peer_poller_new(app);
-	}
-	app->control_socket = control_socket_new(app, &err);
-	if (app->control_socket == NULL && keeps_writes)
-		app_say_trouble(app, "--give-back and --lost-writes cannot reach this redoubt", buf_str(&err));
-	buf_reset(&err);
-	if (o->mode == RUN_SERVE && keeps_writes) {
-		app->service_command = service_command_new(app);
-		app->shared_socket = control_socket_new_shared(app, &err);
-	}
-	if (err.len > 0)
-		app_say_trouble(app, "other users' dashboards cannot show kept writes", buf_str(&err));
-	buf_free(&err);
-}
-
-static void stop_keeper(struct app *app)
-{
-	control_socket_free(app->control_socket);
-	control_socket_free(app->shared_socket);
-	app->control_socket = app->shared_socket = NULL;
-	service_command_free(app->service_command);
-	app->service_command = NULL;
-	peer_poller_free(app->peer_poller);
-	app->peer_poller = NULL;
-	give_back_free(app);
-	write_store_print_discarded(app->write_store);
-	write_store_free(app->write_store);
-	app->write_store = NULL;
-}
-
 /* --- outputs ----------------------------------------------------------------------------------- */
 
 /* The real clock's tick: the watched world's as well, unless that is a recording, which the screen
@@ -128,7 +81,7 @@ static void tick_world(struct app *app)
 	if (app->replay != NULL)
 		return;
 	app_report_poll_lag(app);
-	write_store_note_last_polls(app->write_store);
+	write_store_note_last_polls(keeper_store(app));
 	app_tick(app, clock_mono_ms(), clock_wall_ms());
 	app_actions_follow(app);
 	sampler_tick(app->sampler, app->interval_ms);
@@ -140,11 +93,7 @@ static void tick_world(struct app *app)
 	role_store_tick(app->role_store);
 	family_store_tick(app->family_store);
 	maintenance_tick(app);
-	write_store_tick(app->write_store);
-	give_back_tick(app);
-	control_socket_tick(app->control_socket);
-	control_socket_tick(app->shared_socket);
-	peer_poller_tick(app->peer_poller);
+	keeper_tick(app);
 	alert_command_tick(app->alert_command);
 	app_logs_tick(app->server_logs);
 	target_fallback_tick(app->fallback);
@@ -317,7 +266,8 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	app->watch = watch_new(&config);
 	app->sampler = sampler_new(&config);
 	app->prober = prober_start(app);
-	start_keeper(app);
+	doctor_set_session((struct doctor_session){ o->keep_writes == KEEP_ALWAYS, !app->demo && getenv("KUBERNETES_SERVICE_HOST") });
+	keeper_start(app);
 	app->secret_reload = secret_reload_new(app);
 	app->name_lookups = name_lookups_new(app);
 	app->journals = journal_scan_new(app);
@@ -359,7 +309,7 @@ static void app_stop(struct app *app)
 	journal_scan_free(app->journals);
 	detached_demotions_free(app->detached_demotions);
 	app->detached_demotions = NULL;
-	stop_keeper(app);
+	keeper_stop(app);
 	alert_command_free(app->alert_command);
 	app_logs_free(app->server_logs);
 	target_fallback_free(app->fallback);

@@ -8,13 +8,11 @@
 #include "app/action/detached_demotions.h"
 #include "app/app.h"
 #include "app/history/app_recordings.h"
-#include "features/lost_writes/control_socket.h"
-#include "features/lost_writes/give_back.h"
-#include "features/lost_writes/write_store.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "features/alert_command/alert_command.h"
 #include "features/probe/probe.h"
+#include "features/lost_writes/lost_writes.h"
 
 #define LINGER_MS 3600000
 /* Other redoubt processes poll for the operator's decision within this time. */
@@ -25,7 +23,7 @@
 /* Returns why the process must continue, or NULL. */
 static const char *remaining_task(const struct app *app)
 {
-	if (write_store_count_valuable(app->write_store) > 0)
+	if (write_store_count_valuable(keeper_store(app)) > 0)
 		return "keeps lost writes";
 	if (app_actions_paused_node(app))
 		return "waits to end a write pause";
@@ -63,7 +61,7 @@ static void detach(struct app *app)
 	if (null >= 0)
 		close(null);
 	log_detachment(app, deadline_wall_ms);
-	write_store_detach(app->write_store, deadline_wall_ms);
+	write_store_detach(keeper_store(app), deadline_wall_ms);
 	app_demotion_detach(app);
 	detached_demotions_free(app->detached_demotions);
 	app->detached_demotions = NULL;
@@ -78,13 +76,13 @@ static void detach(struct app *app)
 static bool may_continue(const struct app *app)
 {
 	return (app->signal_number == 0 || app->signal_number == SIGHUP) &&
-	       (control_socket_exists(app->control_socket) || app_demotion_any_promised(app));
+	       (keeper_is_reachable(app) || app_demotion_any_promised(app));
 }
 
 static void run_detached(struct app *app)
 {
 	int64_t needed_ms = clock_mono_ms(), deadline_ms = needed_ms + LINGER_MS;
-	size_t kept = write_store_count_valuable(app->write_store);
+	size_t kept = write_store_count_valuable(keeper_store(app));
 
 	while (may_continue(app) && clock_mono_ms() - needed_ms < HANDOVER_MS) {
 		bool is_overdue, has_writes;
@@ -93,14 +91,14 @@ static void run_detached(struct app *app)
 		app_demotion_detach(app);
 		is_overdue = clock_mono_ms() >= deadline_ms;
 		/* Only an open give-back keeps writes beyond the deadline. */
-		has_writes = write_store_count_valuable(app->write_store) > 0;
+		has_writes = write_store_count_valuable(keeper_store(app)) > 0;
 		if (has_writes || give_back_is_busy(app) || (!is_overdue && remaining_task(app)))
 			needed_ms = clock_mono_ms();
 		if (is_overdue)
-			write_store_discard(app->write_store,
+			write_store_discard(keeper_store(app),
 					    "discarded an hour after the terminal hung up");
 		/* Without this, the next session would report writes as lost that were given back. */
-		if (write_store_count_valuable(app->write_store) < kept)
+		if (write_store_count_valuable(keeper_store(app)) < kept)
 			app_history_resume(app);
 	}
 }
@@ -113,11 +111,11 @@ void hangup_linger(struct app *app)
 		detach(app);
 		run_detached(app);
 		give_back_free(app);
-		write_store_discard(app->write_store,
+		write_store_discard(keeper_store(app),
 				    "discarded when the detached dashboard was stopped");
 		log_exit(app);
 	}
-	write_store_dismiss_probes(app->write_store);
+	write_store_dismiss_probes(keeper_store(app));
 }
 
 void hangup_note_resume(struct app *app, int terminal_fd)

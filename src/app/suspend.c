@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <stddef.h>
 
-#include "features/lost_writes/tail.h"
+#include "features/lost_writes/lost_writes.h"
 
 /* Does not use SIGSTOP: the kernel discards the other stop signals if no shell could resume the
  * process, as in a container. */

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "features/lost_writes/lost_writes.h"
 #include "features/maintenance/maintenance.h"
 #include "model/inventory/node_labels.h"
-#include "features/lost_writes/write_store.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "features/demo/demo.h"
@@ -16,7 +16,6 @@
 
 /* No actions, but sheets of their own. */
 #define DRAIN	   "drain"
-#define GIVE_BACK  "give-back"
 
 struct action_menu {
 	struct menu menu;
@@ -71,23 +70,9 @@ static void add_drain(const struct ui *ui, struct action_menu *am, bool selected
 /* What is kept of an old master of that set. */
 static void add_give_back(const struct ui *ui, struct action_menu *am, bool selected)
 {
-	const struct write_set *s = write_store_of_group(ui->app->write_store, am->on.group_id);
-	struct menu_entry *e = &am->menu.entries[am->menu.count];
-	char old[ENDPOINT_TEXT_BYTES];
-	if (am->menu.count == MENU_ENTRIES_MAX || s == NULL || (s->buffer != NULL && s->facts.writes == 0) ||
-	    s->facts.state == LOST_WRITES_ELSEWHERE)
+	if (am->menu.count == MENU_ENTRIES_MAX ||
+	    !ui_give_back_entry(ui, am->on.group_id, &am->menu.entries[am->menu.count]))
 		return;
-	endpoint_format(&s->old_master, old);
-	if (s->facts.writes > 0) {
-		*e = (struct menu_entry){ .name = GIVE_BACK, .label = "Give writes back",
-					  .help = "replay the old master's lost writes on the new master, or save them" };
-		text_format(e->command, sizeof(e->command), "%lld writes of %s",
-			    (long long)(s->facts.state == LOST_WRITES_RESTORED ? s->facts.left : s->facts.writes), old);
-	} else {
-		*e = (struct menu_entry){ .name = GIVE_BACK, .label = "Dismiss lost writes",
-					  .help = "the writes cannot be recovered; remove the warning from the status line" };
-		text_format(e->command, sizeof(e->command), "writes of %s", old);
-	}
 	am->kinds[am->menu.count] = NULL;
 	if (selected)
 		am->menu.selected = am->menu.count;
@@ -178,7 +163,7 @@ static void fill(struct ui *ui, struct action_menu *am)
 		add_action(ui, am, kind, &am->on);
 	}
 	add_drain(ui, am, strcmp(on_sheet, DRAIN) == 0);
-	add_give_back(ui, am, strcmp(on_sheet, GIVE_BACK) == 0);
+	add_give_back(ui, am, strcmp(on_sheet, GIVE_BACK_ENTRY) == 0);
 	add_demo(ui, am, on_sheet);
 	keep_matches(am);
 	say_title(ui, am);
@@ -277,7 +262,7 @@ static void open_other(struct ui *ui, const char *name, const struct action_cont
 {
 	const struct node *n = model_node(ui->app->model, on->node_id);
 	struct buf err = BUF_INIT;
-	if (strcmp(name, GIVE_BACK) == 0)
+	if (strcmp(name, GIVE_BACK_ENTRY) == 0)
 		ui_give_back_open(ui, "", &err);
 	else if (n != NULL)
 		ui_drain_open(ui, node_host(n), &err);

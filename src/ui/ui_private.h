@@ -305,12 +305,6 @@ void ui_answer_step(struct ui *ui, const struct plan_step *step);
 void ui_answer_backup(struct ui *ui, const struct action_context *on);
 void ui_answer_complete(struct ui *ui, const char *typed, struct line_candidates *out);
 
-/* --- ui_give_back.c: writes of an old master go to the new one --- */
-/* name: of the set; "": of the selected one, else the first that there is. False with the reason in err. */
-bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err);
-void ui_give_back_complete(struct ui *ui, const char *typed, struct line_candidates *out);
-extern const struct dialog_kind give_back_dialog;
-
 /* --- ui_line_commands.c --- */
 void ui_line_run(struct ui *ui, const char *text);
 void ui_line_complete(void *user, const char *text, struct line_candidates *out);

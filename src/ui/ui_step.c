@@ -13,6 +13,7 @@
 #include "analysis/state/server_state.h"
 #include "features/demo/demo.h"
 #include "base/text.h"
+#include "features/lost_writes/lost_writes.h"
 #include "features/maintenance/maintenance.h"
 #include "model/cluster/masterless.h"
 #include "model/inventory/node_labels.h"

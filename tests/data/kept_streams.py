@@ -1,6 +1,6 @@
 """Captures what real servers replicate: kept_streams.py NAME=REDIS_SERVER...
 
-Writes beside itself, for the tests of src/actions/lost_writes:
+Writes beside itself, for the tests of src/features/lost_writes:
   kept-NAME-stream.resp    the replication stream of the writes below
   kept-NAME-commands.resp  the server's COMMAND INFO on what may stand in such a stream
   kept-NAME-keys.resp      its COMMAND GETKEYS on each command of the stream, one reply after the other

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "features/lost_writes/give_back.h"
 #include "features/maintenance/maintenance_private.h"
 #include "model/endpoint/client_endpoint.h"
 #include "model/presence.h"

@@ -7,10 +7,10 @@
 #include "app/action/app_actions_private.h"
 #include "app/action/app_demotion.h"
 #include "app/app.h"
-#include "features/lost_writes/write_store.h"
 #include "app/switchover/supervisor.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "features/lost_writes/lost_writes.h"
 #include "features/maintenance/maintenance.h"
 
 #define LEAVE_ASKED_MS 5000 /* as long as the question is on the screen */
@@ -53,7 +53,7 @@ static const char *quit_warning(const struct app *app)
 	if (is_running)
 		return "an action is running: q again quits; a switchover is then finished or "
 		       "rolled back";
-	if (write_store_count_undecided(app->write_store) > 0)
+	if (write_store_count_undecided(keeper_store(app)) > 0)
 		return "writes of an old master are kept only here: :give-back, or q again to lose "
 		       "them";
 	if (app_actions_paused_node(app) != NULL)

@@ -4,9 +4,9 @@
 #include "app/action/app_actions_private.h"
 #include "app/action/detached_demotions.h"
 #include "app/app.h"
-#include "features/lost_writes/write_store.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "features/lost_writes/lost_writes.h"
 
 #define RETRY_MS     3000
 #define ATTEMPTS_MAX 5
@@ -86,8 +86,8 @@ static bool awaits_new_master(struct app *app, struct app_action *slot, const st
 static bool awaits_lost_writes(const struct app *app, const struct app_action *slot,
 			       const struct node *old)
 {
-	return write_store_is_catching_up(app->write_store, old->info.replid, slot->demotion.offset,
-					  slot->demotion.answered_ms);
+	return write_store_is_catching_up(keeper_store(app), old->info.replid,
+					  slot->demotion.offset, slot->demotion.answered_ms);
 }
 
 static void give_up(struct app *app, struct app_action *slot, const char *outcome)

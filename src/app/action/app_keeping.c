@@ -3,21 +3,21 @@
 #include "app/action/app_actions_private.h"
 #include "app/action/app_demotion.h"
 #include "app/app.h"
-#include "features/lost_writes/write_store.h"
 #include "base/clock.h"
+#include "features/lost_writes/lost_writes.h"
 
 void app_keeping_start(struct app *app, struct app_action *slot)
 {
 	const struct action *a = slot->action;
 	const struct node *old = model_node(app->model, a->keeping.old_id);
 
-	if (app->write_store && a->keeping.resumes)
-		write_store_resume(app->write_store, a->on.group_id);
-	if (!app->write_store || !action_keeps_writes(a) || !old)
+	if (keeper_store(app) && a->keeping.resumes)
+		write_store_resume(keeper_store(app), a->on.group_id);
+	if (!keeper_store(app) || !action_keeps_writes(a) || !old)
 		return;
 	slot->keeping.since_ms = clock_mono_ms();
 	slot->keeping.offset = old->info.master_repl_offset;
-	write_store_permit(app->write_store, a->keeping.replid);
+	write_store_permit(keeper_store(app), a->keeping.replid);
 }
 
 void app_keeping_follow(struct app *app, const struct app_action *slot)
@@ -25,8 +25,7 @@ void app_keeping_follow(struct app *app, const struct app_action *slot)
 	if (slot->keeping.since_ms == 0)
 		return;
 	if (app_action_is_running(slot->action) || app_demotion_is_pending(slot))
-		keep_permits_renew(write_store_permits(app->write_store),
-				   slot->action->keeping.replid);
+		write_store_renew_permit(keeper_store(app), slot->action->keeping.replid);
 }
 
 bool app_keeping_delays(struct app *app, const struct action *a)
@@ -36,13 +35,13 @@ bool app_keeping_delays(struct app *app, const struct action *a)
 
 	if (slot->keeping.since_ms == 0 || !action_demotes_at_once(a) || !old || !node_answers(old))
 		return false;
-	return write_store_is_catching_up(app->write_store, a->keeping.replid, slot->keeping.offset,
-					  slot->keeping.since_ms);
+	return write_store_is_catching_up(keeper_store(app), a->keeping.replid,
+					  slot->keeping.offset, slot->keeping.since_ms);
 }
 
 const char *app_keeping_obstacle(struct app *app, const struct action *a)
 {
 	if (!action_needs_stream(a))
 		return NULL;
-	return write_store_refusal(app->write_store, a->keeping.replid);
+	return write_store_refusal(keeper_store(app), a->keeping.replid);
 }

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "app/history/history_files.h"
+#include "features/lost_writes/lost_writes.h"
 #include "model/history/history_import.h"
 #include "model/history/import_copies.h"
 #include "model/plan/relation.h"
@@ -63,7 +64,7 @@ static bool import_model(struct app *app, struct model *old, int64_t old_now_ms,
 	/* Lost writes of a running redoubt come from peer_poller.h instead. --switchover keeps the
 	 * imported reports for the next session. */
 	if (app->history_load->is_written ||
-	    (!app->write_store && app->options->mode != RUN_SWITCHOVER))
+	    (!keeper_store(app) && app->options->mode != RUN_SWITCHOVER))
 		history_import_drop_lost_writes(app->model);
 	app->log_stream.next_seq = app->events_stream.next_seq =
 	    event_log_last_seq(model_events(app->model)) + 1;

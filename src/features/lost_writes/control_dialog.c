@@ -14,14 +14,14 @@ struct give_back *control_dialog_open(struct control_dialog *d, struct app *app,
 				      const char *divergence, char why[static SENTENCE_BYTES])
 {
 	const struct write_set *s =
-	    write_store_by_divergence(app->write_store, strtoll(divergence, NULL, 10));
+	    write_store_by_divergence(keeper_store(app), strtoll(divergence, NULL, 10));
 
 	d->requests++;
 	if (!s || !write_set_is_undecided(s)) {
 		text_format(why, SENTENCE_BYTES, "they no longer await a decision");
 		return NULL;
 	}
-	if (app->give_back) {
+	if (give_back_current(app)) {
 		text_format(why, SENTENCE_BYTES, GIVE_BACK_IN_USE);
 		return NULL;
 	}

@@ -80,7 +80,7 @@ static void send_line(struct control_client *c, enum control_line kind, const ch
 
 static void send_event(struct control_client *c, struct run_line line)
 {
-	const struct write_set *s = write_store_by_id(c->server->app->write_store, c->set_id);
+	const struct write_set *s = write_store_by_id(keeper_store(c->server->app), c->set_id);
 	const struct deployment *d =
 	    s ? model_deployment(c->server->app->model, s->divergence.deployment_id) : NULL;
 	struct buf out = BUF_INIT;
@@ -111,7 +111,7 @@ static void finish_request(struct control_client *c, int status, const char *why
 
 static struct give_back *give_back_of(const struct control_client *c)
 {
-	struct give_back *g = c->server->app->give_back;
+	struct give_back *g = give_back_current(c->server->app);
 
 	return g && c->set_id != 0 && g->set_id == c->set_id ? g : NULL;
 }
@@ -318,13 +318,13 @@ static void open_give_back(struct control_client *c, enum request request, const
 	} else if ((request == REQUEST_GIVE || dismisses) &&
 		   app_is_read_only(app, s->divergence.deployment_id)) {
 		finish_request(c, EXIT_REFUSED, "read-only: nothing can be given back");
-	} else if (app->give_back) {
+	} else if (give_back_current(app)) {
 		finish_request(c, EXIT_REFUSED, GIVE_BACK_IN_USE);
 	} else if (!give_back_open(app, s, why, sizeof(why))) {
 		finish_request(c, EXIT_REFUSED, why);
 	} else {
 		if (args[4][0] == '/')
-			app->give_back->directory = mem_strdup(args[4]);
+			give_back_current(app)->directory = mem_strdup(args[4]);
 		c->accepts_risk = strstr(args[0], "-anyway") != NULL;
 		c->request = request;
 		c->set_id = s->id;
@@ -437,7 +437,7 @@ static void stop_streams(struct app *app, const char *name, const char *member)
 			continue;
 		for (size_t i = 0; i < d->group_count; i++)
 			if (name[0] == '\0' || strcmp(d->groups[i]->name, name) == 0)
-				write_store_stop(app->write_store, d->id, d->groups[i]->id);
+				write_store_stop(keeper_store(app), d->id, d->groups[i]->id);
 	}
 }
 
@@ -468,7 +468,7 @@ static void handle_request(struct control_client *c, char *line)
 			accept_replicas(c, args[2], args[3]);
 		else if (strcmp(args[0], "master") == 0)
 			identify_master(c, args[2]);
-		else if (!c->server->app->write_store)
+		else if (!keeper_store(c->server->app))
 			send_line(c, CONTROL_END, "-2"); /* this redoubt keeps no writes */
 		else if (strcmp(args[0], "list") == 0)
 			handle_list(c, args[2]);

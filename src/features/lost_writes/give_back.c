@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "features/lost_writes/command_words.h"
 #include "features/lost_writes/give_back_private.h"
+#include "features/lost_writes/keeper.h"
 #include "features/lost_writes/write_store.h"
 #include "io/net/link_route.h"
 #include "io/net/resolver.h"
@@ -24,9 +25,14 @@
 #define TRACKER_RECOVERY_MS 2500  /* wait for the conflict tracker after an error */
 #define DISCONNECTS_MAX     5     /* consecutive disconnects without progress */
 
+struct give_back *give_back_current(const struct app *app)
+{
+	return app->keeper ? app->keeper->give_back : NULL;
+}
+
 struct write_set *give_set(const struct give_back *g)
 {
-	return write_store_by_id(g->app->write_store, g->set_id);
+	return write_store_by_id(keeper_store(g->app), g->set_id);
 }
 
 struct conflict_tracker *give_conflict_tracker(const struct give_back *g)
@@ -309,7 +315,7 @@ static const char *refusal_reason(const struct app *app, const struct write_set 
 {
 	const struct node *old = model_node(app->model, s->divergence.old_id);
 
-	if (app->give_back || s->busy)
+	if (give_back_current(app) || s->busy)
 		return GIVE_BACK_IN_USE;
 	if (write_set_is_kept_by_peer(s))
 		return NULL; /* that process checks the rest */
@@ -329,7 +335,7 @@ struct give_back *give_back_open(struct app *app, const struct write_set *s, cha
 	const struct group *group = model_group(app->model, s->divergence.group_id);
 	const struct node *to = group ? model_node(app->model, group->master_id) : NULL;
 	const char *refusal = refusal_reason(app, s, to);
-	struct give_back *g = app->give_back;
+	struct give_back *g = give_back_current(app);
 
 	if (g && g->set_id == s->id && (g->is_dialog_closed || g->stage == GIVE_RUNS)) {
 		g->is_dialog_closed = false;
@@ -353,7 +359,7 @@ struct give_back *give_back_open(struct app *app, const struct write_set *s, cha
 	text_format(g->name, sizeof(g->name), "%s", group ? group->name : s->name);
 	g->work = mem_alloc(sizeof(*g->work));
 	g->work->node_id = to ? to->id : s->facts.new_master_id;
-	app->give_back = g;
+	app->keeper->give_back = g;
 	if (write_set_is_kept_by_peer(s)) {
 		give_remote_open(g, s);
 		return g;
@@ -375,7 +381,9 @@ struct give_back *give_back_open(struct app *app, const struct write_set *s, cha
 
 bool give_back_is_busy(const struct app *app)
 {
-	return app->give_back && app->give_back->stage == GIVE_RUNS;
+	const struct give_back *g = give_back_current(app);
+
+	return g && g->stage == GIVE_RUNS;
 }
 
 static bool is_waiting(const struct give_back *g)
@@ -386,7 +394,7 @@ static bool is_waiting(const struct give_back *g)
 
 void give_back_choose(struct app *app, enum give_mode mode)
 {
-	struct give_back *g = app->give_back;
+	struct give_back *g = give_back_current(app);
 
 	if (!is_waiting(g) || g->is_lost)
 		return;
@@ -404,7 +412,7 @@ static bool refuse(struct give_back *g, const char *why)
 
 bool give_back_start(struct app *app)
 {
-	struct give_back *g = app->give_back;
+	struct give_back *g = give_back_current(app);
 	struct write_set *s = g ? give_set(g) : NULL;
 	const struct group *group = s ? model_group(app->model, s->divergence.group_id) : NULL;
 	bool is_read_only = !group || app_is_read_only(app, group->deployment_id);
@@ -442,7 +450,7 @@ bool give_back_start(struct app *app)
 
 void give_back_stop(struct app *app)
 {
-	struct give_back *g = app->give_back;
+	struct give_back *g = give_back_current(app);
 
 	if (!give_back_is_busy(app) || g->mode != GIVE_TO_MASTER)
 		return;
@@ -453,7 +461,7 @@ void give_back_stop(struct app *app)
 
 void give_back_tick(struct app *app)
 {
-	struct give_back *g = app->give_back;
+	struct give_back *g = give_back_current(app);
 	const struct give_back_work *w = g ? g->work : NULL;
 
 	if (!g)
@@ -483,12 +491,12 @@ void give_back_tick(struct app *app)
 
 void give_back_free(struct app *app)
 {
-	struct give_back *g = app->give_back;
+	struct give_back *g = give_back_current(app);
 	struct write_set *s = g ? give_set(g) : NULL;
 
 	if (!g)
 		return;
-	app->give_back = NULL;
+	app->keeper->give_back = NULL;
 	/* A thread that hangs may still use `g`, so it is not freed. */
 	if (!background_job_cancel(g->work->job, JOB_WAIT_MS, NULL))
 		return;
@@ -512,10 +520,10 @@ void give_back_free(struct app *app)
 
 void give_back_close(struct app *app)
 {
-	const struct give_back *g = app->give_back;
+	struct give_back *g = give_back_current(app);
 
 	if (g && (g->stage == GIVE_RUNS || g->work->job))
-		app->give_back->is_dialog_closed = true;
+		g->is_dialog_closed = true;
 	else
 		give_back_free(app);
 }

@@ -12,6 +12,7 @@
 #ifndef LOST_WRITES_GIVE_BACK_H
 #define LOST_WRITES_GIVE_BACK_H
 
+#include "features/lost_writes/lost_writes.h"
 #include "model/action/sheet.h"
 #include "config/options.h"
 #include "features/lost_writes/plan.h"
@@ -65,6 +66,8 @@ struct give_back {
 	struct give_remote *remote; /* NULL unless another process keeps the writes */
 };
 
+extern const struct dialog_kind give_back_dialog; /* ui_give_back.c */
+
 /* Returns the name of the action in the log, such as "save-writes". */
 const char *give_mode_name(enum give_mode mode);
 
@@ -72,6 +75,8 @@ const char *give_mode_name(enum give_mode mode);
  * give-back is already running, returns it. On failure, returns NULL with the reason in `why`. */
 struct give_back *give_back_open(struct app *app, const struct write_set *s, char *why,
 				 size_t size);
+/* Returns the give-back that is open or runs, or NULL. */
+struct give_back *give_back_current(const struct app *app);
 /* Chooses whether the lost writes are given back, saved or discarded. Has no effect while the
  * give-back is running. */
 void give_back_choose(struct app *app, enum give_mode mode);
@@ -79,12 +84,9 @@ void give_back_choose(struct app *app, enum give_mode mode);
 bool give_back_start(struct app *app);
 /* Stops a running give-back before its next transaction. */
 void give_back_stop(struct app *app);
-bool give_back_is_busy(const struct app *app);
 void give_back_tick(struct app *app);
 /* Closes the give-back dialog. A running give-back continues; an idle one is freed. */
 void give_back_close(struct app *app);
-/* Frees the give-back at exit, even if it is running. */
-void give_back_free(struct app *app);
 
 /* Returns the number of writes that the operator has to handle manually. */
 size_t give_back_remaining(const struct give_back *g);

@@ -101,7 +101,7 @@ static size_t page_count(const struct give_back *g)
 
 void give_back_turn_page(struct app *app, int step)
 {
-	struct give_back *g = app->give_back;
+	struct give_back *g = give_back_current(app);
 
 	if (g && g->remote)
 		give_remote_send(g, "page", step > 0 ? "next" : "previous");
@@ -294,7 +294,7 @@ static void summarize(const struct give_back *g, struct sheet_summary *s)
 
 void give_back_fill_dialog(const struct app *app, struct sheet *s)
 {
-	const struct give_back *g = app->give_back;
+	const struct give_back *g = give_back_current(app);
 	const struct write_set *set = give_set(g);
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
 	const char *name = set ? app_section_name(app, set->divergence.deployment_id) : "";

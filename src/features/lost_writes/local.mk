@@ -21,9 +21,11 @@ libfeatures_a_SOURCES += \
 	src/features/lost_writes/give_back_save.c \
 	src/features/lost_writes/given_check.c src/features/lost_writes/given_check.h \
 	src/features/lost_writes/keep_permits.c src/features/lost_writes/keep_permits.h \
+	src/features/lost_writes/keeper.h \
 	src/features/lost_writes/key_changes.c src/features/lost_writes/key_changes.h \
 	src/features/lost_writes/key_rules.c src/features/lost_writes/key_rules.h \
 	src/features/lost_writes/key_table.c src/features/lost_writes/key_table.h \
+	src/features/lost_writes/lost_writes.c src/features/lost_writes/lost_writes.h \
 	src/features/lost_writes/old_stream.c src/features/lost_writes/old_stream.h \
 	src/features/lost_writes/peer_poller.c src/features/lost_writes/peer_poller.h \
 	src/features/lost_writes/peer_writes.c src/features/lost_writes/peer_writes.h \
@@ -32,7 +34,7 @@ libfeatures_a_SOURCES += \
 	src/features/lost_writes/psync.c src/features/lost_writes/psync.h \
 	src/features/lost_writes/replica_progress.c src/features/lost_writes/replica_progress.h \
 	src/features/lost_writes/rewrite.c src/features/lost_writes/rewrite.h \
-	src/features/lost_writes/run_lost_writes.c src/features/lost_writes/run_lost_writes.h \
+	src/features/lost_writes/run_lost_writes.c \
 	src/features/lost_writes/secure_pages.c src/features/lost_writes/secure_pages.h \
 	src/features/lost_writes/service_command.c src/features/lost_writes/service_command.h \
 	src/features/lost_writes/socket_watchdog.c src/features/lost_writes/socket_watchdog.h \
@@ -41,7 +43,7 @@ libfeatures_a_SOURCES += \
 	src/features/lost_writes/tail.c src/features/lost_writes/tail.h \
 	src/features/lost_writes/ttl.c src/features/lost_writes/ttl.h \
 	src/features/lost_writes/ui_give_back.c \
-	src/features/lost_writes/ui_keep_writes.c src/features/lost_writes/ui_keep_writes.h \
+	src/features/lost_writes/ui_keep_writes.c \
 	src/features/lost_writes/write_buffer.c src/features/lost_writes/write_buffer.h \
 	src/features/lost_writes/write_list.c src/features/lost_writes/write_list.h \
 	src/features/lost_writes/write_set.c src/features/lost_writes/write_set.h \

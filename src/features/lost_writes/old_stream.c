@@ -230,7 +230,7 @@ static bool on_data(const char *data, size_t len, void *owner)
 	s->lacks_slot = false;
 	s->failures = 0;
 	s->is_full =
-	    len > write_store_free_bytes(s->app->write_store) || !store_bytes(s, data, len);
+	    len > write_store_free_bytes(keeper_store(s->app)) || !store_bytes(s, data, len);
 	s->complete = write_buffer_complete_offset(s->buffer);
 	if (s->is_full)
 		text_format(s->why, sizeof(s->why), "%s",
@@ -308,7 +308,7 @@ void old_stream_resume(struct old_stream *s)
 
 void old_stream_detach(struct old_stream *s)
 {
-	s->reader = write_store_reader(s->app->write_store);
+	s->reader = write_store_reader(keeper_store(s->app));
 	old_stream_close(s, STREAM_DETACHED_TEXT);
 }
 
@@ -375,7 +375,7 @@ static int64_t head_start_ms(const struct app *app, const struct node *n)
 	double ms;
 
 	if (!n || !app_is_read_only(app, n->deployment_id) ||
-	    !reader_is_dashboard(write_store_reader(app->write_store)->name))
+	    !reader_is_dashboard(write_store_reader(keeper_store(app))->name))
 		return 0;
 	if (!(n->repl_rate_bytes_s > 0))
 		return HEAD_START_MS;
@@ -473,7 +473,7 @@ struct old_stream *old_stream_new(struct app *app, uint32_t node_id, const char 
 	struct old_stream *s = mem_alloc(sizeof(*s));
 
 	s->app = app;
-	s->reader = write_store_reader(app->write_store);
+	s->reader = write_store_reader(keeper_store(app));
 	s->node_id = node_id;
 	text_format(s->replid, sizeof(s->replid), "%s", replid);
 	return s;

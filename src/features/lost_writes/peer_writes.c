@@ -5,6 +5,7 @@
 
 #include "app/app.h"
 #include "base/clock.h"
+#include "features/lost_writes/keeper.h"
 #include "model/lost_writes/lost_writes.h"
 #include "features/lost_writes/peer_poller.h"
 #include "features/lost_writes/write_store.h"
@@ -35,7 +36,7 @@ static void import_entry(struct app *app, const struct group *g, const struct ke
 	struct write_set *s;
 
 	facts.group_id = g->id;
-	s = write_set_new_remote(app, app->write_store, write_store_new_id(app->write_store),
+	s = write_set_new_remote(app, keeper_store(app), write_store_new_id(keeper_store(app)),
 				 &facts);
 	if (!endpoint_is_set(&s->old_master)) /* the node is no longer in the model */
 		endpoint_parse(&s->old_master, k->old_master, 0);
@@ -45,12 +46,12 @@ static void import_entry(struct app *app, const struct group *g, const struct ke
 		s->keeper_seen_ms = clock_mono_ms();
 	if (has_writes(&facts))
 		lost_writes_mark_gone(&s->facts, PEER_EXITED_TEXT);
-	write_store_add(app->write_store, s);
+	write_store_add(keeper_store(app), s);
 }
 
 void peer_writes_import(struct app *app)
 {
-	if (!peer_poller_all_replied(app->peer_poller))
+	if (!peer_poller_all_replied(app->keeper->peer_poller))
 		return;
 	FOR_EACH_DEPLOYMENT(d, app->model)
 		for (size_t i = 0; i < d->group_count; i++) {
@@ -58,7 +59,7 @@ void peer_writes_import(struct app *app)
 
 			for (size_t j = 0; j < g->kept_count; j++)
 				if (lost_writes_entry_is_open(&g->kept[j]) &&
-				    !write_store_by_divergence(app->write_store,
+				    !write_store_by_divergence(keeper_store(app),
 							       g->kept[j].facts.divergence_id))
 					import_entry(app, g, &g->kept[j]);
 		}
@@ -79,10 +80,10 @@ static bool history_has_writes(const struct model *m)
 
 bool peer_writes_are_expected(const struct app *app)
 {
-	if (!peer_poller_all_replied(app->peer_poller))
+	if (!peer_poller_all_replied(app->keeper->peer_poller))
 		return history_has_writes(app->model);
-	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
-		const struct write_set *s = write_store_at(app->write_store, i);
+	for (size_t i = 0; i < write_store_count(keeper_store(app)); i++) {
+		const struct write_set *s = write_store_at(keeper_store(app), i);
 		bool is_elsewhere =
 		    s->facts.state == LOST_WRITES_ELSEWHERE && s->keeper_seen_ms != 0;
 
@@ -137,10 +138,10 @@ static void add_remote_set(struct app *app, const struct peer_writes_report *r)
 	if (facts.state == LOST_WRITES_GROWING || !lost_writes_are_undecided(&facts) ||
 	    !find_group(app, r, &facts))
 		return;
-	s = write_set_new_remote(app, app->write_store, write_store_new_id(app->write_store),
+	s = write_set_new_remote(app, keeper_store(app), write_store_new_id(keeper_store(app)),
 				 &facts);
 	adopt_report(s, r);
-	write_store_add(app->write_store, s);
+	write_store_add(keeper_store(app), s);
 }
 
 /* This process's copy of the lost writes. With the kind of report, it decides the reaction. */
@@ -242,7 +243,7 @@ static void note_round(struct write_set *s, const struct peer_writes_report *r)
 
 void peer_writes_handle_report(struct app *app, const struct peer_writes_report *r)
 {
-	struct write_set *s = write_store_by_divergence(app->write_store, r->facts.divergence_id);
+	struct write_set *s = write_store_by_divergence(keeper_store(app), r->facts.divergence_id);
 
 	if (!s) {
 		add_remote_set(app, r);
@@ -266,8 +267,8 @@ void peer_writes_handle_report(struct app *app, const struct peer_writes_report 
 
 void peer_writes_handle_timeout(struct app *app, const char *socket_name, uint32_t round)
 {
-	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
-		struct write_set *s = write_store_at(app->write_store, i);
+	for (size_t i = 0; i < write_store_count(keeper_store(app)); i++) {
+		struct write_set *s = write_store_at(keeper_store(app), i);
 
 		if (is_mirrored_peer(s, socket_name))
 			s->peer_round = round;
@@ -276,8 +277,8 @@ void peer_writes_handle_timeout(struct app *app, const char *socket_name, uint32
 
 void peer_writes_end_round(struct app *app, uint32_t round)
 {
-	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
-		struct write_set *s = write_store_at(app->write_store, i);
+	for (size_t i = 0; i < write_store_count(keeper_store(app)); i++) {
+		struct write_set *s = write_store_at(keeper_store(app), i);
 
 		if (!write_set_is_kept_by_peer(s) || s->peer_round == round)
 			continue;

@@ -90,7 +90,7 @@ static const struct model *model_of(const struct watched_master *w)
 
 static struct keep_permits *permits_of(const struct watched_master *w)
 {
-	return write_store_permits(w->prefetch->app->write_store);
+	return write_store_permits(keeper_store(w->prefetch->app));
 }
 
 static bool may_read(const struct watched_master *w)
@@ -263,7 +263,7 @@ static bool denies_command(const struct reply *reply)
 static void on_role(uint32_t node_id, const struct reply *role, const char *why, void *owner)
 {
 	const struct app *app = owner;
-	const struct prefetch *p = write_store_prefetch(app->write_store);
+	const struct prefetch *p = write_store_prefetch(keeper_store(app));
 	const struct node *n = model_node(app->model, node_id);
 	const struct group *g = n ? model_group(app->model, n->group_id) : NULL;
 	struct watched_master *w =
@@ -558,7 +558,7 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms)
 				   failover_phase_is_running(&g->failover, now_ms)
 				       ? "a failover is running"
 				       : "it is flagged as down");
-		if (write_store_expects_force(app->write_store, w->group_id))
+		if (write_store_expects_force(keeper_store(app), w->group_id))
 			read_until(w, now_ms + AFTER_FAILOVER_MS, "an operator has chosen FORCE");
 		if (sum.has_promoted)
 			read_until(w, now_ms + AFTER_FAILOVER_MS, "a replica was promoted");
@@ -580,8 +580,8 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms)
 	if (w->expects_failover && !may_read(w))
 		keep_permits_renew(permits_of(w), w->stream->replid);
 	if (!w->expects_failover || !may_read(w) ||
-	    write_store_is_switching_over(app->write_store, w->group_id) ||
-	    write_store_is_reading(app->write_store, w->stream->replid)) {
+	    write_store_is_switching_over(keeper_store(app), w->group_id) ||
+	    write_store_is_reading(keeper_store(app), w->stream->replid)) {
 		w->read_until_ms = 0;
 		stop_reading(w, "there is no sign of a failover any more");
 	} else if (w->stream->buffer) {
@@ -676,7 +676,7 @@ static void tick_master(struct watched_master *w, int64_t now_ms)
 	const struct group *g = model_group(model_of(w), w->group_id);
 
 	if (w->stream->buffer &&
-	    write_store_free_bytes(w->prefetch->app->write_store) < RESERVED_BYTES)
+	    write_store_free_bytes(keeper_store(w->prefetch->app)) < RESERVED_BYTES)
 		old_stream_close(w->stream, "the memory for lost writes is full");
 	else
 		old_stream_tick(w->stream, now_ms);

@@ -1,5 +1,5 @@
-#include "features/lost_writes/run_lost_writes.h"
-
+/* Implements --lost-writes and --give-back, which talk to the same user's running redoubt
+ * processes. They do not connect to any Redis server. */
 #include <dirent.h>
 #include <errno.h>
 #include <poll.h>
@@ -17,6 +17,7 @@
 #include "app/cli/run_confirm.h"
 #include "app/cli/run_output.h"
 #include "features/lost_writes/control_socket.h"
+#include "features/lost_writes/lost_writes.h"
 #include "io/net/local_socket.h"
 
 #define PATH_MAX_BYTES   4096

@@ -89,7 +89,7 @@ static void advise(const struct kept_facts *f, char *out, size_t size, void *own
 {
 	const struct service_command *c = owner;
 	const struct write_set *s =
-	    write_store_by_divergence(c->app->write_store, f->divergence_id);
+	    write_store_by_divergence(keeper_store(c->app), f->divergence_id);
 	char own[SERVICE_COMMAND_BYTES], command[SERVICE_COMMAND_BYTES] = "";
 
 	if (s) {

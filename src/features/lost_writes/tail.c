@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "features/lost_writes/lost_writes.h"
 #include "io/net/link_route.h"
 #include "features/lost_writes/psync.h"
 #include "io/net/replconf.h"

@@ -87,8 +87,6 @@ void tail_defer(struct tail *t, int64_t until_ms);
 /* True once the server has listed the tail within its limit of readers. */
 bool tail_was_admitted(const struct tail *t);
 enum tail_end tail_end_cause(const struct tail *t);
-/* Closes the streams of all tails in this process. They resume when the event loop runs again. */
-void tail_disconnect_all(void);
 /* Returns the replication offset after the last byte passed to the `data` callback. Inside that
  * callback, the bytes of the current call are included. */
 int64_t tail_offset(const struct tail *t);

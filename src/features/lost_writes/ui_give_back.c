@@ -1,4 +1,4 @@
-/* Controls the give-back dialog. src/features/lost_writes/give_back.c does the work, and
+/* Controls the give-back dialog. give_back.c does the work, and
  * give_back_dialog.c writes the text. Closing the dialog does not stop a give-back. */
 #include <string.h>
 
@@ -25,7 +25,7 @@ static bool match_any(const struct write_set *s, const void *what)
  * first. */
 static const struct write_set *find_set(struct ui *ui, const char *name)
 {
-	const struct write_store *store = ui->app->write_store;
+	const struct write_store *store = keeper_store(ui->app);
 	const struct write_set *s = write_store_of_group(store, ui_action_context(ui).group_id);
 
 	if (name[0] && !(s && strcmp(s->name, name) == 0))
@@ -39,7 +39,7 @@ static const struct write_set *find_set(struct ui *ui, const char *name)
 /* True if s is not of the selected group, and another group has a set too. */
 static bool is_one_of_several(struct ui *ui, const struct write_set *s)
 {
-	const struct write_store *store = ui->app->write_store;
+	const struct write_store *store = keeper_store(ui->app);
 
 	if (s->divergence.group_id == ui_action_context(ui).group_id)
 		return false;
@@ -94,7 +94,7 @@ bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
 
 void ui_give_back_complete(struct ui *ui, const char *typed, struct line_candidates *out)
 {
-	const struct write_store *store = ui->app->write_store;
+	const struct write_store *store = keeper_store(ui->app);
 
 	for (size_t i = 0; i < write_store_count(store); i++) {
 		const struct write_set *s = write_store_at(store, i);
@@ -104,13 +104,42 @@ void ui_give_back_complete(struct ui *ui, const char *typed, struct line_candida
 	}
 }
 
+bool ui_give_back_entry(const struct ui *ui, uint32_t group_id, struct menu_entry *out)
+{
+	const struct write_set *s = write_store_of_group(keeper_store(ui->app), group_id);
+	char old[ENDPOINT_TEXT_BYTES];
+
+	if (!s || (s->buffer && s->facts.writes == 0) || s->facts.state == LOST_WRITES_ELSEWHERE)
+		return false;
+	endpoint_format(&s->old_master, old);
+	if (s->facts.writes > 0) {
+		int64_t count =
+		    s->facts.state == LOST_WRITES_RESTORED ? s->facts.left : s->facts.writes;
+
+		*out = (struct menu_entry){
+		    .name = GIVE_BACK_ENTRY,
+		    .label = "Give writes back",
+		    .help = "replay the old master's lost writes on the new master, or save them"};
+		text_format(out->command, sizeof(out->command), "%lld writes of %s",
+			    (long long)count, old);
+	} else {
+		*out = (struct menu_entry){
+		    .name = GIVE_BACK_ENTRY,
+		    .label = "Dismiss lost writes",
+		    .help =
+			"the writes cannot be recovered; remove the warning from the status line"};
+		text_format(out->command, sizeof(out->command), "writes of %s", old);
+	}
+	return true;
+}
+
 /* --- the open dialog ------------------------------------------------------------------------- */
 
 /* A give-back that --give-back started is freed when that command ends. Closes the dialog in that
  * case, and returns true. */
 static bool close_if_ended(struct ui *ui)
 {
-	if (ui->app->give_back)
+	if (give_back_current(ui->app))
 		return false;
 	ui_dialog_close(ui);
 	return true;
@@ -123,7 +152,7 @@ static void fill(struct ui *ui, struct view_context *c)
 	if (close_if_ended(ui))
 		return;
 	give_back_fill_dialog(ui->app, s);
-	give_back_add_keys(ui->app->give_back, s);
+	give_back_add_keys(give_back_current(ui->app), s);
 	sheet_shorten_confirmation(s, c->model, c->deployment_id);
 }
 
@@ -135,16 +164,16 @@ static void confirm(struct ui *ui, const char *typed)
 		dialog_reject(&ui->dialog, "Not sent: the name does not match");
 	} else if (!give_back_start(ui->app)) {
 		text_format(s->outcome, sizeof(s->outcome), "Not sent: %s",
-			    buf_str(&ui->app->give_back->outcome));
+			    buf_str(&give_back_current(ui->app)->outcome));
 	} else { /* the result lists the skipped keys first */
 		s->scroll = 0;
-		ui->app->give_back->page = 0;
+		give_back_current(ui->app)->page = 0;
 	}
 }
 
 static void choose_next_mode(struct ui *ui)
 {
-	const struct give_back *g = ui->app->give_back;
+	const struct give_back *g = give_back_current(ui->app);
 
 	give_back_choose(ui->app, (enum give_mode)((g->mode + 1) % GIVE_MODES));
 	prompt_clear(&ui->dialog.typed); /* the confirmation was for another mode */
@@ -170,7 +199,7 @@ static bool handle_key(struct ui *ui, uint32_t key)
 		return false;
 	else if (key == 's')
 		give_back_stop(ui->app);
-	else if (key == 'c' && ui->app->give_back->stage == GIVE_STOPPED)
+	else if (key == 'c' && give_back_current(ui->app)->stage == GIVE_STOPPED)
 		give_back_start(ui->app);
 	else if (key == KEYC_ENTER || key == 'q')
 		ui_dialog_close(ui);

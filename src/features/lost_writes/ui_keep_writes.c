@@ -1,8 +1,8 @@
-#include "features/lost_writes/ui_keep_writes.h"
-
+/* The command :keep-writes [MASTER] [off]. */
 #include <string.h>
 
 #include "analysis/lost_writes/keepable.h"
+#include "features/lost_writes/keeper.h"
 #include "features/lost_writes/peer_poller.h"
 #include "features/lost_writes/write_store.h"
 #include "base/text.h"
@@ -54,11 +54,12 @@ static const char *find_reader(const struct model *m, const struct deployment *d
 
 static void stop_streams(struct app *app, const struct deployment *d, const struct group *g)
 {
-	bool had_own = write_store_stop(app->write_store, d->id, g ? g->id : 0);
+	bool had_own = write_store_stop(keeper_store(app), d->id, g ? g->id : 0);
 	const char *reader = find_reader(app->model, d);
 	char who[READER_TEXT_BYTES];
 
-	peer_poller_stop_streams(app->peer_poller, d, g);
+	if (app->keeper)
+		peer_poller_stop_streams(app->keeper->peer_poller, d, g);
 	if (had_own)
 		app_notice(app, HEALTH_OK,
 			   "streams stopped; writes stay kept, and :keep-writes continues");

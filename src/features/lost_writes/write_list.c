@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/units.h"
 #include "config/target.h"
+#include "features/lost_writes/keeper.h"
 #include "model/lost_writes/lost_writes.h"
 #include "features/lost_writes/service_command.h"
 #include "features/lost_writes/write_store.h"
@@ -97,8 +98,8 @@ static json_t *set_value(const struct app *app, const struct write_set *s)
 void write_list_format(const struct app *app, const char *target, enum output_format format,
 		       struct buf *out)
 {
-	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
-		const struct write_set *s = write_store_at(app->write_store, i);
+	for (size_t i = 0; i < write_store_count(keeper_store(app)); i++) {
+		const struct write_set *s = write_store_at(keeper_store(app), i);
 
 		if (s->facts.state == LOST_WRITES_NONE || s->socket_name[0] ||
 		    s->divergence.is_tentative || !is_in_deployment(app, s, target))
@@ -116,8 +117,8 @@ void write_list_format(const struct app *app, const char *target, enum output_fo
 
 void write_list_for_peer(const struct app *app, struct buf *out)
 {
-	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
-		const struct write_set *s = write_store_at(app->write_store, i);
+	for (size_t i = 0; i < write_store_count(keeper_store(app)); i++) {
+		const struct write_set *s = write_store_at(keeper_store(app), i);
 		char command[SERVICE_COMMAND_BYTES];
 		json_t *o;
 
@@ -128,8 +129,8 @@ void write_list_for_peer(const struct app *app, struct buf *out)
 		json_object_set_new(o, "parting", json_integer(s->facts.divergence_id));
 		json_object_set_new(o, "since_ms", json_integer(s->facts.since_ms));
 		json_object_set_new(o, "until_ms", json_integer(s->facts.until_ms));
-		if (app->service_command) {
-			service_command_format(app->service_command, s, command);
+		if (app->keeper->service_command) {
+			service_command_format(app->keeper->service_command, s, command);
 			json_object_set_new(o, "command", value_text(command));
 		}
 		value_add_line(o, out);
@@ -158,7 +159,7 @@ static bool matches_search(const struct write_set *s, const void *context)
 
 const struct write_set *write_list_find(const struct app *app, const char *name, const char *target)
 {
-	return write_store_find(app->write_store, matches_search,
+	return write_store_find(keeper_store(app), matches_search,
 				&(struct search){app, name, target});
 }
 

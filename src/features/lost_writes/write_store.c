@@ -330,6 +330,11 @@ void write_store_permit(struct write_store *k, const char *replid)
 	write_store_model_changed(k);
 }
 
+void write_store_renew_permit(struct write_store *k, const char *replid)
+{
+	keep_permits_renew(&k->permits, replid);
+}
+
 void write_store_resume(struct write_store *k, uint32_t group_id)
 {
 	for (size_t i = 0; i < k->count; i++) {

@@ -8,6 +8,7 @@
 #define LOST_WRITES_WRITE_STORE_H
 
 #include "features/lost_writes/keep_permits.h"
+#include "features/lost_writes/lost_writes.h"
 #include "features/lost_writes/write_set.h"
 
 #define WRITE_STORE_BYTES ((size_t)256 * 1024 * 1024)
@@ -16,20 +17,11 @@
 #define STREAM_DETACHED_TEXT "the dashboard has lost its terminal"
 
 struct write_store *write_store_new(struct app *app);
-/* Wipes the valuable writes and frees the store. The _free, _tick and _model_changed functions accept
- * NULL. */
+/* Wipes the valuable writes and frees the store. This and the next function accept NULL. */
 void write_store_free(struct write_store *k);
 void write_store_tick(struct write_store *k);
-/* Call before the model's tick, at which an old master can leave together with its last poll. */
-void write_store_note_last_polls(struct write_store *k);
-/* Call when masters or their health have changed in the model. */
-void write_store_model_changed(struct write_store *k);
 
 struct keep_permits *write_store_permits(struct write_store *k);
-/* Starts to keep the writes of the master with that replication id, or continues after a stop. */
-void write_store_permit(struct write_store *k, const char *replid);
-/* Continues the stopped streams of the group's kept writes. */
-void write_store_resume(struct write_store *k, uint32_t group_id);
 /* Stops the streams of a group, or with group_id 0 of a deployment. Returns true if there were any.
  * Accepts NULL. */
 bool write_store_stop(struct write_store *k, uint32_t deployment_id, uint32_t group_id);
@@ -40,12 +32,6 @@ struct prefetch *write_store_prefetch(const struct write_store *k);
 const struct tail_reader *write_store_reader(const struct write_store *k);
 /* True if lost writes are still being read from the stream with the replication id `replid`. */
 bool write_store_is_reading(const struct write_store *k, const char *replid);
-/* Returns the error with which the master has refused that stream, or NULL. Accepts NULL. */
-const char *write_store_refusal(const struct write_store *k, const char *replid);
-/* True while a demotion should wait for that stream to be read up to `offset`. The wait, which began
- * at since_ms, is short, and ends if the stream stalls. Accepts NULL. */
-bool write_store_is_catching_up(const struct write_store *k, const char *replid, int64_t offset,
-				int64_t since_ms);
 /* True while this redoubt performs a graceful switchover of the group, which loses no writes. */
 bool write_store_is_switching_over(const struct write_store *k, uint32_t group_id);
 /* True while a dialog is about to demote the master first. Its stream cannot be requested afterwards. */
@@ -68,18 +54,6 @@ struct write_set *write_store_find(const struct write_store *k,
 				   const void *context);
 /* The same for a group, but prefers the writes that its status line offers to give back. */
 struct write_set *write_store_of_group(const struct write_store *k, uint32_t group_id);
-/* Counts the write sets whose writes would be lost if the program ended now. */
-size_t write_store_count_undecided(const struct write_store *k);
-/* The same, without the sets that hold only keys of the write probe. */
-size_t write_store_count_valuable(const struct write_store *k);
-/* After a hangup: leaves later failovers to other redoubts, and announces when the writes will be
- * discarded. This and the next two functions accept NULL. */
-void write_store_detach(struct write_store *k, int64_t deadline_wall_ms);
-/* Dismisses the complete sets that hold only keys of the write probe, so that the next session
- * reports no loss. Call it only at exit: a peer with slightly more writes would adopt the decision. */
-void write_store_dismiss_probes(struct write_store *k);
-/* Wipes all writes that are not in use, and reports them as lost. */
-void write_store_discard(struct write_store *k, const char *why);
 /* At exit, prints to standard error how many stored writes are discarded. */
 void write_store_print_discarded(const struct write_store *k);
 /* Returns how many more bytes can be stored. */

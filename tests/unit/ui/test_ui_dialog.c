@@ -3,6 +3,7 @@
 
 #include <time.h>
 
+#include "features/lost_writes/keeper.h"
 #include "features/maintenance/maintenance_private.h"
 #include "tests/unit/helpers/places.h"
 #include "features/maintenance/drain.h"
@@ -21,6 +22,7 @@ static struct world world;
 static struct options options;
 static struct settings settings;
 static struct app app;
+static struct keeper keeper;
 static struct buf err;
 
 /* The dialogs read the clock themselves, and must get the world's time. */
@@ -68,14 +70,15 @@ static void open_give_back(void)
 					 .new_master_id = id_in(&world, B, 21001),
 					 .lost_bytes = 100};
 
-	app.write_store = write_store_new(&app);
-	write_store_add(app.write_store, write_set_new_remote(&app, app.write_store, 1, &facts));
+	app.keeper = &keeper;
+	keeper.store = write_store_new(&app);
+	write_store_add(keeper.store, write_set_new_remote(&app, keeper.store, 1, &facts));
 	assert_true(ui_give_back_open(app.ui, "", &err));
 }
 
 static bool give_back_is_confirmed(void)
 {
-	return app.give_back->stage != GIVE_PLANNED;
+	return keeper.give_back->stage != GIVE_PLANNED;
 }
 
 static void open_answer(void)
@@ -170,7 +173,8 @@ static int close_dialog(void **state)
 	ui_key(app.ui, KEYC_ESC);
 	app.ui->headless = true;
 	ui_close(app.ui);
-	write_store_free(app.write_store);
+	write_store_free(keeper.store);
+	keeper = (struct keeper){0};
 	drain_free(&app);
 	app_actions_free(&app);
 	options_free(&options);

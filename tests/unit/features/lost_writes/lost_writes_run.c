@@ -9,6 +9,7 @@
 #include "features/lost_writes/control_socket.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "features/lost_writes/keeper.h"
 #include "io/net/local_socket.h"
 #include "tests/unit/helpers/kept_streams.h"
 #include "model/lost_writes/lost_writes.h"
@@ -63,7 +64,7 @@ static void note_writes(const struct rig_process *p, const struct write_buffer *
 
 void note_sets(const struct rig_process *p)
 {
-	const struct write_store *store = p->app->write_store;
+	const struct write_store *store = keeper_store(p->app);
 
 	if (write_store_count(store) == 0)
 		transcript_add(p->name, "has no write set");
@@ -78,7 +79,7 @@ static void note_new_states(struct watched *w)
 {
 	const struct write_set *s;
 
-	for (size_t i = 0; i < SETS_SHOWN && (s = write_store_at(w->process->app->write_store, i));
+	for (size_t i = 0; i < SETS_SHOWN && (s = write_store_at(keeper_store(w->process->app), i));
 	     i++) {
 		if (s->id != w->set_ids[i] || s->facts.state != w->states[i])
 			note_set(w->process, s);
@@ -116,7 +117,7 @@ static void note_changes(void)
 
 struct write_set *newest_set(const struct rig_process *p)
 {
-	return write_store_at(p->app->write_store, write_store_count(p->app->write_store) - 1);
+	return write_store_at(keeper_store(p->app), write_store_count(keeper_store(p->app)) - 1);
 }
 
 bool has_state(const struct rig_process *p, enum lost_writes_state state)
@@ -189,8 +190,8 @@ static void close_socket(int events, void *owner)
 	struct app *app = owner;
 
 	(void)events;
-	control_socket_free(app->control_socket);
-	app->control_socket = NULL;
+	control_socket_free(app->keeper->control_socket);
+	app->keeper->control_socket = NULL;
 }
 
 /* All processes share one directory of sockets here, so this one does without its socket. */
@@ -276,7 +277,7 @@ void note_give_back(const struct rig_process *p)
 	size_t count;
 
 	give_back_fill_dialog(p->app, s);
-	give_back_add_keys(p->app->give_back, s);
+	give_back_add_keys(give_back_current(p->app), s);
 	count = s->line_count;
 	s->line_count = count > LINES_SHOWN ? LINES_SHOWN / 2 : count;
 	rig_note_dialog(s);
@@ -294,14 +295,14 @@ void note_give_back(const struct rig_process *p)
 bool await_plan(const struct rig_process *p)
 {
 	const struct write_set *s =
-	    write_store_of_group(p->app->write_store, rig_node(p, rig.o.master)->group_id);
+	    write_store_of_group(keeper_store(p->app), rig_node(p, rig.o.master)->group_id);
 	char why[SENTENCE_BYTES] = "no writes await a decision";
 
 	if (!s || !give_back_open(p->app, s, why, sizeof(why))) {
 		transcript_add(p->name, "opens no dialog: %s", why);
 		return false;
 	}
-	RIG_UNTIL(p->app->give_back->stage != GIVE_CHECKING, 60000);
+	RIG_UNTIL(give_back_current(p->app)->stage != GIVE_CHECKING, 60000);
 	return true;
 }
 
@@ -320,7 +321,7 @@ void await_give_back(const struct rig_process *p)
 
 void confirm_give_back(const struct rig_process *p, enum give_mode mode)
 {
-	struct give_back *g = p->app->give_back;
+	struct give_back *g = give_back_current(p->app);
 
 	assert_non_null(g);
 	if (!g->directory)

@@ -163,7 +163,9 @@ static void a_give_back_ends_with_its_client(void **state)
 		lose_writes_quietly(writes.data);
 		fd = control_connect(p);
 		dprintf(fd, "give-anyway\tjson\tmymaster\n");
-		RIG_UNTIL(p->app->give_back && p->app->give_back->stage == GIVE_PLANNED, 5000);
+		RIG_UNTIL(give_back_current(p->app) &&
+			      give_back_current(p->app)->stage == GIVE_PLANNED,
+			  5000);
 		rig_pass(300);
 		control_discard_replies(fd);
 		rig.latency_ms = 200;
@@ -172,7 +174,7 @@ static void a_give_back_ends_with_its_client(void **state)
 			control_send(fd, "stop");
 		close(fd);
 		rig_pass(3000);
-		assert_null(p->app->give_back);
+		assert_null(give_back_current(p->app));
 		assert_in_range(streams.transactions, 1, 4);
 	}
 	buf_free(&writes);

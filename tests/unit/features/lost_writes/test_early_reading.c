@@ -34,12 +34,12 @@ static void note_load(const struct rig_process *p)
 {
 	rig_note("ROLE polls: %d, %d and %d; %zu bytes are read ahead", role_polls[OLD],
 		 role_polls[NEW], role_polls[OTHER],
-		 prefetch_bytes(write_store_prefetch(p->app->write_store)));
+		 prefetch_bytes(write_store_prefetch(keeper_store(p->app))));
 }
 
 static bool is_reading(const struct rig_process *p)
 {
-	return prefetch_is_reading(write_store_prefetch(p->app->write_store));
+	return prefetch_is_reading(write_store_prefetch(keeper_store(p->app)));
 }
 
 /* With BUSY, the backlog lasts for two seconds. */
@@ -274,7 +274,7 @@ static void writes_are_read_before_a_pending_demotion(void **state)
 		note_sets(p);
 		assert_int_equal(newest_set(p)->facts.writes, is_stalled ? 0 : 2);
 		assert_false(
-		    write_store_is_catching_up(p->app->write_store, "another id", 0, resumed_ms));
+		    write_store_is_catching_up(keeper_store(p->app), "another id", 0, resumed_ms));
 	}
 	scenarios_end("pending_demotion");
 }
@@ -289,7 +289,7 @@ static void only_a_forced_failover_is_a_sign(void **state)
 	p = watch_load(KIND_SENTINEL, "a graceful switchover", 0);
 	rig_confirm(p, rig_open(p, &action_failover, rig_selection(p, NEW)));
 	rig_pass(3000);
-	assert_int_equal(write_store_count(p->app->write_store), 0);
+	assert_int_equal(write_store_count(keeper_store(p->app)), 0);
 	assert_null(strstr(buf_str(&rig.transcript), "PSYNC from 1"));
 	scenarios_end(NULL);
 

@@ -147,7 +147,7 @@ static void batches_adapt_to_the_new_master(void **state)
 	confirm_give_back(p, GIVE_TO_MASTER);
 	assert_true(give_back_start(p->app));
 	close_give_back(p);
-	RIG_UNTIL(!p->app->give_back, 5000);
+	RIG_UNTIL(!give_back_current(p->app), 5000);
 	assert_int_equal(streams.transactions, 3);
 
 	keep_many("large values", 5, 150000);
@@ -179,7 +179,7 @@ static void a_refusal_affects_one_key_or_ends_the_give_back(void **state)
 		keys_reply(refusals[i].pattern, refusals[i].reply);
 		confirm_give_back(p, GIVE_TO_MASTER);
 		keys_reply(refusals[i].pattern, NULL);
-		if (p->app->give_back->stage == GIVE_FAILED)
+		if (give_back_current(p->app)->stage == GIVE_FAILED)
 			confirm_give_back(p, GIVE_TO_MASTER);
 		assert_int_equal(streams.transactions, 1);
 	}
@@ -336,7 +336,7 @@ static void expect_undated_keys(size_t count)
 	demote();
 	RIG_UNTIL(has_state(p, LOST_WRITES_ALL_KEPT), 10000);
 	open_give_back(p);
-	assert_int_equal(p->app->give_back->plan->totals.undated_keys, count);
+	assert_int_equal(give_back_current(p->app)->plan->totals.undated_keys, count);
 	assert_int_equal(dialog_has_risk("expire late"), count > 0);
 	close_give_back(p);
 	assert_int_equal(rig_run("--give-back mymaster --yes --anyway"), 0);
@@ -447,7 +447,7 @@ static void saving_never_replaces_a_file(void **state)
 	keep(KIND_SENTINEL, "the directory is missing", "SET a 1|SELECT 2|SET b 1|FLUSHDB");
 	await_plan(p);
 	text_format(directory, sizeof(directory), "%s/missing", rig.directory);
-	p->app->give_back->directory = mem_strdup(directory);
+	give_back_current(p->app)->directory = mem_strdup(directory);
 	confirm_give_back(p, GIVE_TO_FILE);
 	note_saved_files("/redoubt");
 

@@ -1,5 +1,6 @@
 /* With default settings, only a confirmation starts a replication stream. */
 #include "tests/unit/features/lost_writes/lost_writes_run.h"
+#include "features/lost_writes/keeper.h"
 #include "tests/unit/helpers/outage_seams.h"
 
 #include "analysis/plan/plan.h"
@@ -109,7 +110,7 @@ static void watching_opens_no_stream(void **state)
 		rig_spawn("--events");
 		lose_writes("SET a 1|SET b 1");
 		assert_int_equal(most_streams, 0);
-		assert_int_equal(write_store_count(p->app->write_store), 0);
+		assert_int_equal(write_store_count(keeper_store(p->app)), 0);
 	}
 	scenarios_end(NULL);
 }
@@ -273,7 +274,7 @@ static void a_failover_reads_only_if_it_can_lose_writes(void **state)
 		assert_false(action_keeps_writes(a));
 		rig_confirm(p, a);
 		rig_pass(3000);
-		assert_int_equal(write_store_count(p->app->write_store), 0);
+		assert_int_equal(write_store_count(keeper_store(p->app)), 0);
 	}
 	p = start(KIND_SENTINEL, "immediate", "");
 	a = open_failover(p, FAILOVER_IMMEDIATE);
@@ -311,7 +312,7 @@ static void a_failover_reads_only_if_it_can_lose_writes(void **state)
 static void stop_streams(const struct rig_process *p)
 {
 	rig_note("the operator stops the streams");
-	assert_true(write_store_stop(p->app->write_store, rig_node(p, NEW)->deployment_id, 0));
+	assert_true(write_store_stop(keeper_store(p->app), rig_node(p, NEW)->deployment_id, 0));
 	rig_pass(100);
 	most_streams = 0;
 }
@@ -404,7 +405,7 @@ static void another_redoubt_may_keep_the_writes(void **state)
 	assert_false(plan_starts_with_keeping(p));
 	assert_int_equal(open_on_new_master(p, &action_keep_writes)->sheet.state, SHEET_BLOCKED);
 
-	peer_poller_stop_streams(p->app->peer_poller,
+	peer_poller_stop_streams(p->app->keeper->peer_poller,
 				 model_deployment(p->app->model, rig_node(p, NEW)->deployment_id),
 				 NULL);
 	rig_pass(1000);

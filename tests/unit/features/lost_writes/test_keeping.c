@@ -392,13 +392,13 @@ static void each_failover_has_its_own_write_set(void **state)
 	rig_run("--give-back mymaster --dry-run");
 	outage_replicaof(&rig.o, NEW, OTHER);
 	rig_pass(4000);
-	assert_int_equal(write_store_count_undecided(p->app->write_store), 2);
+	assert_int_equal(write_store_count_undecided(keeper_store(p->app)), 2);
 	rig_run("--lost-writes");
 	open_give_back(p);
 	close_give_back(p);
 	for (int i = 0; i < 3; i++)
 		rig_run("--give-back mymaster --yes --anyway");
-	assert_int_equal(write_store_count_undecided(p->app->write_store), 1);
+	assert_int_equal(write_store_count_undecided(keeper_store(p->app)), 1);
 	rig_signal(p, SIGTERM);
 	rig_wait(p);
 	scenarios_end("two_failovers");

@@ -1,5 +1,6 @@
 /* Several redoubts report the same about lost writes, whichever of them keeps the writes. */
 #include "tests/unit/helpers/live.h"
+#include "features/lost_writes/keeper.h"
 #include "tests/unit/features/lost_writes/lost_writes_run.h"
 #include "tests/unit/helpers/outage_seams.h"
 
@@ -234,7 +235,7 @@ static void the_next_session_knows_that_the_writes_are_gone(void **state)
 	rig_wait(late);
 	late = dashboard("");
 	rig_pass(3000);
-	assert_int_equal(write_store_count(late->app->write_store), 0);
+	assert_int_equal(write_store_count(keeper_store(late->app)), 0);
 
 	scenario(KIND_SENTINEL, "the old master still has them in its backlog");
 	rig.keeps_history = true;
@@ -348,6 +349,7 @@ static struct kept_facts facts_of(const struct example *e, int writes)
 static char reaction(const struct example *own, const struct example *peer, bool is_busy)
 {
 	struct options options = {0};
+	struct keeper keeper = {0};
 	struct app app = {.options = &options, .model = model_new(1), .loop = ev_loop_new(0)};
 	struct peer_writes_report r = {.facts = facts_of(peer, 4),
 				       .socket_name = peer->socket_name};
@@ -356,12 +358,13 @@ static char reaction(const struct example *own, const struct example *peer, bool
 	char result = '.';
 
 	facts.since_ms = 1;
-	app.write_store = write_store_new(&app);
-	s = write_set_new_remote(&app, app.write_store, 1, &facts);
+	app.keeper = &keeper;
+	keeper.store = write_store_new(&app);
+	s = write_set_new_remote(&app, keeper.store, 1, &facts);
 	s->buffer = own->is_stored ? write_buffer_new(4096) : NULL;
 	s->busy = is_busy;
 	text_format(s->socket_name, sizeof(s->socket_name), "%s", own->socket_name);
-	write_store_add(app.write_store, s);
+	write_store_add(keeper.store, s);
 	peer_writes_handle_report(&app, &r);
 	if (s->facts.since_ms == 0 || s->facts.state != own->state || s->facts.left != own->left) {
 		result = s->facts.since_ms == 0 ? 'm' : 'c';
@@ -371,7 +374,7 @@ static char reaction(const struct example *own, const struct example *peer, bool
 	}
 	assert_int_equal(s->buffer != NULL, own->is_stored && result == '.');
 	s->busy = false;
-	write_store_free(app.write_store);
+	write_store_free(keeper.store);
 	model_free(app.model);
 	ev_loop_destroy(app.loop);
 	return result;

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "app/app.h"
+#include "features/lost_writes/keeper.h"
 #include "features/lost_writes/prefetch.h"
 #include "features/lost_writes/write_store.h"
 #include "tests/unit/helpers/observe.h"
@@ -11,13 +12,15 @@ static void a_group_is_removed_between_two_ticks(void **state)
 {
 	struct world w = sentinel_world();
 	struct options options = {0};
+	struct keeper keeper = {0};
 	struct app app = {.model = w.m, .options = &options, .loop = ev_loop_new(0)};
 	uint32_t group_id = group_of(&w, 21001)->id;
 	int64_t tick_ms = w.now;
 
 	(void)state;
-	app.write_store = write_store_new(&app);
-	struct prefetch *p = write_store_prefetch(app.write_store);
+	app.keeper = &keeper;
+	keeper.store = write_store_new(&app);
+	struct prefetch *p = write_store_prefetch(keeper.store);
 
 	info_master(&w, 21001, 5000, "repl_backlog_active:1\r\n" LISTED(0, 21002, 5000));
 	prefetch_tick(p, tick_ms);
@@ -32,7 +35,7 @@ static void a_group_is_removed_between_two_ticks(void **state)
 	info_master(&w, 21001, 5000, "repl_backlog_active:0\r\n");
 	prefetch_tick(p, tick_ms);
 	assert_false(prefetch_is_reading(p));
-	write_store_free(app.write_store);
+	write_store_free(keeper.store);
 	ev_loop_destroy(app.loop);
 	world_end(&w);
 }

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "features/lost_writes/lost_writes.h"
 #include "features/lost_writes/psync.h"
 #include "features/lost_writes/tail.h"
 #include "io/redis/info.h"
