@@ -61,7 +61,7 @@ static bool import_model(struct app *app, struct model *old, int64_t old_now_ms,
 	/* Events of an ended session count as seen. Those of a running service's last day count as
 	 * unseen. */
 	app->looked_ms = clock_mono_ms() - (app->history_load->is_written ? UNSEEN_EVENTS_MS : 0);
-	/* Lost writes of a running redoubt come from peer_poller.h instead. --switchover keeps the
+	/* Lost writes of a running redoubt come from peer_writes.h instead. --switchover keeps the
 	 * imported reports for the next session. */
 	if (app->history_load->is_written ||
 	    (!keeper_store(app) && app->options->mode != RUN_SWITCHOVER))

@@ -7,20 +7,21 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "app/alert/wanted_replicas.h"
 #include "app/app.h"
+#include "app/cli/run_output.h"
 #include "base/clock.h"
+#include "base/hash.h"
 #include "base/mem.h"
 #include "base/state_dir.h"
 #include "base/text.h"
 #include "base/user_group.h"
-#include "app/cli/run_output.h"
 #include "config/target.h"
-#include "features/lost_writes/control_dialog.h"
+#include "features/lost_writes/dialog_state.h"
 #include "features/lost_writes/give_back.h"
 #include "features/lost_writes/write_list.h"
 #include "features/lost_writes/write_store.h"
 #include "io/net/local_socket.h"
-#include "app/alert/wanted_replicas.h"
 
 #define CLIENTS_MAX      8
 #define REQUEST_ARGS_MAX 5
@@ -28,6 +29,11 @@
 #define IDLE_MS          (6 * 60 * 1000)
 #define STEP_MS          1000
 #define DIRECTORY_BYTES  4000
+
+struct control_dialog {
+	size_t requests;    /* received so far; 0: the client has no dialog */
+	uint64_t sent_hash; /* of the last state */
+};
 
 enum request { REQUEST_GIVE, REQUEST_LOCATE, REQUEST_DISMISS, REQUEST_SAVE, REQUEST_PLAN };
 
@@ -105,6 +111,75 @@ static void finish_request(struct control_client *c, int status, const char *why
 	send_line(c, CONTROL_END, number);
 	c->set_id = 0;
 	c->is_closing = true;
+}
+
+/* --- another dashboard's dialog (give_back_remote.c) ------------------------------------------ */
+
+/* Opens a give-back for the writes with that divergence id. Returns NULL with the reason in `why`. */
+static struct give_back *control_dialog_open(struct control_dialog *d, struct app *app,
+					     const char *divergence,
+					     char why[static SENTENCE_BYTES])
+{
+	const struct write_set *s =
+	    write_store_by_divergence(keeper_store(app), strtoll(divergence, NULL, 10));
+
+	d->requests++;
+	if (!s || !write_set_is_undecided(s)) {
+		text_format(why, SENTENCE_BYTES, "they no longer await a decision");
+		return NULL;
+	}
+	if (give_back_current(app)) {
+		text_format(why, SENTENCE_BYTES, GIVE_BACK_IN_USE);
+		return NULL;
+	}
+	return give_back_open(app, s, why, SENTENCE_BYTES);
+}
+
+static void choose_mode(struct app *app, const char *name)
+{
+	for (enum give_mode mode = 0; mode < GIVE_MODES; mode++)
+		if (strcmp(give_mode_name(mode), name) == 0)
+			give_back_choose(app, mode);
+}
+
+static const char *start(struct give_back *g, const char *confirmed_mode)
+{
+	if (strcmp(give_mode_name(g->mode), confirmed_mode) != 0)
+		return "another mode was confirmed";
+	return give_back_start(g->app) ? NULL : buf_str(&g->outcome);
+}
+
+/* Returns why the request is refused, or NULL. */
+static const char *control_dialog_handle(struct control_dialog *d, struct give_back *g,
+					 const char *request, const char *argument)
+{
+	d->requests++;
+	if (strcmp(request, "start") == 0)
+		return start(g, argument);
+	if (strcmp(request, "mode") == 0)
+		choose_mode(g->app, argument);
+	else if (strcmp(request, "page") == 0)
+		give_back_turn_page(g->app, strcmp(argument, "next") == 0 ? 1 : -1);
+	else if (strcmp(request, "stop") == 0)
+		give_back_stop(g->app);
+	else
+		return "unknown request";
+	return NULL;
+}
+
+/* Writes the state (dialog_state.h). Returns false if the client has it already. */
+static bool control_dialog_next_state(struct control_dialog *d, const struct give_back *g,
+				      struct buf *out)
+{
+	struct sheet *facts = mem_alloc(sizeof(*facts));
+	uint64_t hash_before = d->sent_hash;
+
+	give_back_fill_dialog(g->app, facts);
+	give_back_add_keys(g, facts);
+	dialog_state_format(g, facts, d->requests, out);
+	mem_wipe_free(facts, sizeof(*facts));
+	d->sent_hash = hash_text(HASH_INIT, buf_str(out));
+	return d->sent_hash != hash_before;
 }
 
 /* --- giving back ------------------------------------------------------------------------------ */

@@ -29,8 +29,8 @@
  *   replicas FORMAT NAME TARGET           --accept-replicas
  *   master FORMAT NAME                    prints the run id of each master with that name
  *   stop-streams "" NAME TARGET           :keep-writes off in another dashboard; no reply
- *   known                                 from another redoubt (peer_poller.h)
- *   dialog json DIVERGENCE_ID "" DIRECTORY   from another dashboard (control_dialog.h)
+ *   known                                 from another redoubt (peer_writes.h)
+ *   dialog json DIVERGENCE_ID "" DIRECTORY   from another dashboard (give_back_remote.c)
  *
  * A dialog continues with "mode MODE", "page next|previous", "start MODE" and "stop".
  * While any other give-back is open, the client may send "yes" or "stop". FORMAT is text or json. TARGET is

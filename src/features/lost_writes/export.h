@@ -1,7 +1,7 @@
 /* Exports lost writes in the format of `redis-cli --pipe`. Writes that share keys form a key group
  * (plan.h), and each key group is exported as one transaction.
  *
- * * Commands that empty or swap databases are left out. If the database is unknown, the transaction
+ * Commands that empty or swap databases are left out. If the database is unknown, the transaction
  * has the line EXPORT_NO_DATABASE instead of a SELECT, and no server accepts it. */
 #ifndef LOST_WRITES_EXPORT_H
 #define LOST_WRITES_EXPORT_H

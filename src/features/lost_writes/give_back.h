@@ -100,8 +100,4 @@ void give_back_add_risks(const struct give_back *g, struct sheet *out);
 /* Shows the next or the previous page of keys. */
 void give_back_turn_page(struct app *app, int step);
 
-/* Appends one key of the plan and its result, as a line of text or JSON (give_back_list.c). */
-void give_back_format_row(const struct give_back *g, size_t row, enum output_format format,
-			  struct buf *out);
-
 #endif

@@ -36,8 +36,7 @@ struct batch_entry {
 	struct rewrite *rewrite;
 	size_t commands; /* number of commands queued for this key group */
 	bool has_failed; /* a command of this key group returned an error */
-	/* State of the queries for the expiry of hash fields on the new master
-	 * (give_back_probe.c). */
+	/* State of the queries for the expiry of hash fields on the new master. */
 	uint8_t *hashes; /* query flags for each key of the group, by plan_key.rank */
 	size_t fields_received, next_hash;
 	int64_t hash_length;
@@ -113,15 +112,6 @@ void give_send(struct give_back *g, enum give_request request, size_t entry, siz
 void give_disconnect(struct give_back *g);
 void give_select(struct give_back *g, enum give_request request, size_t entry, int db);
 
-/* Starts to make the plan by sending INFO to the new master (give_back_plan.c). */
-void give_plan_begin(struct give_back *g);
-/* Parses the new master's INFO. */
-void give_plan_parse_info(struct give_back *g, const char *info);
-/* Builds the give-back plan. Call it once the conflict tracker has caught up with the new master,
- * with a NULL `tracker_error`. If the tracker cannot catch up, `tracker_error` is the reason. */
-void give_plan_build(struct give_back *g, const char *tracker_error);
-void give_plan_free(struct give_back *g);
-
 /* Starts the next batch of lost writes, or finishes if none is left. A batch is applied to the new
  * master, or only checked if the writes go to a file (give_back_batch.c). */
 void give_batch_next(struct give_back *g);
@@ -131,12 +121,6 @@ void give_batch_reply(struct give_back *g, enum give_request request, size_t ent
  * master. */
 void give_batch_commit(struct give_back *g);
 void give_batch_clear(struct give_batch *b);
-
-/* Queries the new master about the keys of one batch entry, for facts that the replication stream
- * does not show, such as expiry (give_back_probe.c). */
-void give_probe_send(struct give_back *g, size_t entry);
-void give_probe_reply(struct give_back *g, enum give_request request, struct batch_entry *e,
-		      const struct reply *reply);
 
 /* Starts to save the lost writes to files (give_back_save.c). */
 void give_save_begin(struct give_back *g);

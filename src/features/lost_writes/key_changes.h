@@ -7,7 +7,7 @@
 #ifndef LOST_WRITES_KEY_CHANGES_H
 #define LOST_WRITES_KEY_CHANGES_H
 
-#include "features/lost_writes/footprint.h"
+#include "features/lost_writes/key_rules.h"
 
 /* Number of changed keys at which the index counts as full. The caller should then restrict the
  * index with key_changes_narrow. key_changes_feed fails if an unrestricted index reaches twice this

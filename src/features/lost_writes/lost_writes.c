@@ -7,7 +7,7 @@
 #include "features/lost_writes/control_socket.h"
 #include "features/lost_writes/give_back.h"
 #include "features/lost_writes/keeper.h"
-#include "features/lost_writes/peer_poller.h"
+#include "features/lost_writes/peer_writes.h"
 #include "features/lost_writes/service_command.h"
 #include "features/lost_writes/write_store.h"
 

@@ -1,10 +1,10 @@
 /* Reads a master's replication stream into a struct write_buffer, across reconnects and gaps, and
  * counts the bytes that it missed.
  *
- * * The prefetch (prefetch.h) has one reader for each master, which is idle while the master is
+ * The prefetch (prefetch.h) has one reader for each master, which is idle while the master is
  * healthy. After a failover, a write set (write_set.h) takes over the reader and its connection.
  *
- * * A value may look like commands, so reading starts only at a known command boundary: an offset
+ * A value may look like commands, so reading starts only at a known command boundary: an offset
  * that a server has reported. */
 #ifndef LOST_WRITES_OLD_STREAM_H
 #define LOST_WRITES_OLD_STREAM_H

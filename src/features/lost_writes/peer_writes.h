@@ -1,6 +1,6 @@
 /* Tracks lost writes that are not stored in this process. Another redoubt process of the same user,
  * or a shared service, has them, or had them when it exited. As a result all processes report the
- * same, even one that starts later. */
+ * same, even one that starts later. The poller asks them through their sockets (control_socket.h). */
 #ifndef LOST_WRITES_PEER_WRITES_H
 #define LOST_WRITES_PEER_WRITES_H
 
@@ -16,7 +16,7 @@ struct peer_writes_report {
 	const char *socket_name; /* name of the reporting process's control socket */
 	/* The command that reaches the process if it is a shared service, or "". */
 	char service_command[SERVICE_COMMAND_BYTES];
-	uint32_t round; /* number of the polling round (peer_poller.h) */
+	uint32_t round; /* number of the polling round */
 };
 
 /* True if this process only has a report on the lost writes, and never read the old master's
@@ -25,14 +25,16 @@ bool write_set_is_remote(const struct write_set *s);
 /* Adds a write set for each undecided report of lost writes that the model has loaded from the
  * previous session. */
 void peer_writes_import(struct app *app);
-/* True if the operator is shown writes that another process may keep. */
-bool peer_writes_are_expected(const struct app *app);
 void peer_writes_handle_report(struct app *app, const struct peer_writes_report *r);
-/* Handles a redoubt process that is running but did not answer on its socket `socket_name`. The
- * lost writes that it reported earlier are assumed to still exist. */
-void peer_writes_handle_timeout(struct app *app, const char *socket_name, uint32_t round);
-/* Ends a round of polling the other redoubt processes. Lost writes that another process had are
- * marked as gone if no process reported them in this round. */
-void peer_writes_end_round(struct app *app, uint32_t round);
+
+struct peer_poller *peer_poller_new(struct app *app);
+/* The _tick and _free functions accept a NULL poller. */
+void peer_poller_tick(struct peer_poller *poller);
+void peer_poller_free(struct peer_poller *poller);
+
+/* Asks the user's other redoubts on this host to stop their streams of g, or without g of d. Accepts
+ * NULL for the poller. */
+void peer_poller_stop_streams(struct peer_poller *poller, const struct deployment *d,
+			      const struct group *g);
 
 #endif

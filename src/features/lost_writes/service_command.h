@@ -1,6 +1,6 @@
 /* Formats the shell command with which an operator resolves the writes that a service (--serve) has
  * kept, such as "sudo -u redoubt redoubt --give-back mymaster". The service advises that command
- * itself, and reports it to the dashboards of other users (peer_poller.h). */
+ * itself, and reports it to the dashboards of other users (peer_writes.h). */
 #ifndef LOST_WRITES_SERVICE_COMMAND_H
 #define LOST_WRITES_SERVICE_COMMAND_H
 

@@ -3,7 +3,7 @@
 
 #include "analysis/lost_writes/keepable.h"
 #include "features/lost_writes/keeper.h"
-#include "features/lost_writes/peer_poller.h"
+#include "features/lost_writes/peer_writes.h"
 #include "features/lost_writes/write_store.h"
 #include "base/text.h"
 #include "model/lost_writes/stream_readers.h"

@@ -4,18 +4,23 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "actions/failover/mode_table.h"
 #include "analysis/lost_writes/keepable.h"
 #include "app/app.h"
 #include "base/clock.h"
+#include "base/hash.h"
 #include "base/mem.h"
 #include "base/number.h"
+#include "base/text.h"
 #include "features/lost_writes/conflict_tracker.h"
-#include "model/lost_writes/lost_writes.h"
 #include "features/lost_writes/peer_writes.h"
 #include "features/lost_writes/prefetch.h"
-#include "features/lost_writes/stream_log.h"
+#include "features/lost_writes/service_command.h"
+#include "features/lost_writes/tail.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/lost_writes/stream_readers.h"
 
 #define SCAN_INTERVAL_MS   1000 /* between scans for replaced masters */
 #define REPORT_INTERVAL_MS 1000
@@ -23,6 +28,20 @@
 #define CATCH_UP_MAX_MS    6000 /* and this long in all; Sentinels demote after 8 s */
 #define SETS_MAX           64
 #define DEBOUNCE_MS        40 /* changes of the model come in bursts */
+
+struct stream_log {
+	struct tail_reader reader;
+	struct tail_reader detached_reader; /* the same process after a hangup */
+	/* Streams start and end while the model is being read, so their events are queued. */
+	struct stream_event *events;
+	size_t count, cap;
+};
+
+struct stream_event {
+	uint32_t node_id;
+	bool is_start;
+	char reason[WITH_ADDRESSES(1, 200)];
+};
 
 struct write_store {
 	struct app *app;
@@ -36,6 +55,47 @@ struct write_store {
 	int64_t scanned_ms;
 	int64_t deadline_wall_ms; /* 0: the process is not detached */
 };
+
+/* --- this process as a reader, and the log of its streams ------------------------------------- */
+
+static void queue_event(uint32_t node_id, bool is_start, const char *reason, void *owner)
+{
+	struct stream_log *log = owner;
+	struct stream_event *e;
+
+	e = MEM_APPEND(log->events, log->count, log->cap);
+	e->node_id = node_id;
+	e->is_start = is_start;
+	text_format(e->reason, sizeof(e->reason), "%s", reason);
+}
+
+/* Looks up the name of the user, so it blocks. */
+static void stream_log_init(struct stream_log *log, bool is_service)
+{
+	char user[SERVICE_USER_BYTES], host[256] = "";
+	const char *variable = getenv("USER");
+
+	*log = (struct stream_log){.reader = {.log = queue_event, .owner = log}};
+	service_command_user(geteuid(), user);
+	if (user[0] == '\0')
+		text_format(user, sizeof(user), "%s", variable ? variable : "unknown");
+	gethostname(host, sizeof(host) - 1);
+	reader_name_format(is_service, (uint16_t)(hash_text(HASH_INIT, host) + (uint64_t)getpid()),
+			   user, host, log->reader.name);
+	log->detached_reader = log->reader;
+	reader_name_detach(log->detached_reader.name);
+}
+
+static void stream_log_flush(struct stream_log *log, struct app *app)
+{
+	for (size_t i = 0; i < log->count; i++) {
+		const struct stream_event *e = &log->events[i];
+
+		app_observe_local(app, ASK_STREAM, e->node_id,
+				  (union local_facts){.stream = {e->is_start, e->reason}});
+	}
+	log->count = 0;
+}
 
 /* --- masters that are being replaced ---------------------------------------------------------- */
 
@@ -566,7 +626,7 @@ void write_store_free(struct write_store *k)
 	prefetch_free(k->prefetch);
 	while (k->count > 0)
 		drop(k, k->count - 1);
-	stream_log_done(&k->log);
+	free(k->log.events);
 	keep_permits_done(&k->permits);
 	free(k);
 }

@@ -1,7 +1,7 @@
 /* Stores lost writes, which old masters accepted after they were replaced, until an operator
  * decides on them. The store reads only with a permit (keep_permits.h), and writes to no server.
  *
- * * The data exists only here, in memory that is excluded from core dumps: at most
+ * The data exists only here, in memory that is excluded from core dumps: at most
  * WRITE_STORE_BYTES for all write sets together, and for at most WRITE_STORE_HOURS. The model
  * receives only counts. */
 #ifndef LOST_WRITES_WRITE_STORE_H

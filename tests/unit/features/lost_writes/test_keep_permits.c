@@ -5,7 +5,7 @@
 
 #include "analysis/plan/plan.h"
 #include "analysis/replication/data_loss.h"
-#include "features/lost_writes/peer_poller.h"
+#include "features/lost_writes/peer_writes.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "model/lost_writes/lost_writes.h"
