@@ -7,8 +7,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "features/lost_writes/lost_writes.h"
 #include "features/server_logs/server_logs.h"
-#include "features/lost_writes/run_lost_writes.h"
 #include "app/switchover/guard.h"
 #include "base/clock.h"
 #include "base/mem.h"

@@ -349,7 +349,7 @@ static struct kept_facts facts_of(const struct example *e, int writes)
 static char reaction(const struct example *own, const struct example *peer, bool is_busy)
 {
 	struct options options = {0};
-	struct keeper keeper = {0};
+	struct keeper parts = {0};
 	struct app app = {.options = &options, .model = model_new(1), .loop = ev_loop_new(0)};
 	struct peer_writes_report r = {.facts = facts_of(peer, 4),
 				       .socket_name = peer->socket_name};
@@ -358,13 +358,13 @@ static char reaction(const struct example *own, const struct example *peer, bool
 	char result = '.';
 
 	facts.since_ms = 1;
-	app.keeper = &keeper;
-	keeper.store = write_store_new(&app);
-	s = write_set_new_remote(&app, keeper.store, 1, &facts);
+	app.keeper = &parts;
+	parts.store = write_store_new(&app);
+	s = write_set_new_remote(&app, parts.store, 1, &facts);
 	s->buffer = own->is_stored ? write_buffer_new(4096) : NULL;
 	s->busy = is_busy;
 	text_format(s->socket_name, sizeof(s->socket_name), "%s", own->socket_name);
-	write_store_add(keeper.store, s);
+	write_store_add(parts.store, s);
 	peer_writes_handle_report(&app, &r);
 	if (s->facts.since_ms == 0 || s->facts.state != own->state || s->facts.left != own->left) {
 		result = s->facts.since_ms == 0 ? 'm' : 'c';
@@ -374,7 +374,7 @@ static char reaction(const struct example *own, const struct example *peer, bool
 	}
 	assert_int_equal(s->buffer != NULL, own->is_stored && result == '.');
 	s->busy = false;
-	write_store_free(keeper.store);
+	write_store_free(parts.store);
 	model_free(app.model);
 	ev_loop_destroy(app.loop);
 	return result;
