@@ -15,21 +15,15 @@ libfeatures_a_SOURCES += \
 	src/features/maintenance/reboot_lines.c \
 	src/features/maintenance/rejoin.c src/features/maintenance/rejoin.h \
 	src/features/maintenance/rejoin_format.c \
-	src/features/maintenance/rejoin_private.h \
-	src/features/maintenance/rejoin_sentinel.c \
 	src/features/maintenance/restart_cost.c src/features/maintenance/restart_cost.h \
 	src/features/maintenance/roll.c src/features/maintenance/roll.h \
 	src/features/maintenance/roll_advice.c \
 	src/features/maintenance/roll_command.c \
 	src/features/maintenance/roll_file.c src/features/maintenance/roll_file.h \
 	src/features/maintenance/roll_format.c \
-	src/features/maintenance/roll_next.c \
-	src/features/maintenance/roll_order.c \
 	src/features/maintenance/roll_peers.c src/features/maintenance/roll_peers.h \
-	src/features/maintenance/roll_private.h \
 	src/features/maintenance/roll_record.c src/features/maintenance/roll_record.h \
 	src/features/maintenance/roll_session.c src/features/maintenance/roll_session.h \
-	src/features/maintenance/roll_settings.c \
 	src/features/maintenance/roll_view.c src/features/maintenance/roll_view.h \
 	src/features/maintenance/run_drain.c \
 	src/features/maintenance/run_gate.c src/features/maintenance/run_gate.h \
@@ -38,10 +32,7 @@ libfeatures_a_SOURCES += \
 	src/features/maintenance/run_wait_ready.c \
 	src/features/maintenance/staleness.c src/features/maintenance/staleness.h \
 	src/features/maintenance/stop_check.c src/features/maintenance/stop_check.h \
-	src/features/maintenance/stop_copies.c \
 	src/features/maintenance/stop_private.h \
-	src/features/maintenance/stop_server.c \
-	src/features/maintenance/stop_votes.c \
 	src/features/maintenance/ui_drain.c \
 	src/features/maintenance/ui_roll.c \
 	src/features/maintenance/upgrade_path.c src/features/maintenance/upgrade_path.h

@@ -81,6 +81,13 @@ int64_t rejoin_started_ms(const struct node *n);
 /* True if node `by` must be queried with CLUSTER NODES again, because it has not yet listed n's
  * current process as connected. */
 bool rejoin_needs_cluster_nodes(const struct model *m, const struct node *by, const struct node *n);
+/* Records in r why a node is not ready, unless r already has a reason that is at least as severe.
+ * `other` is the node that the reason refers to, or NULL. */
+void rejoin_record_wait(struct rejoin *r, enum rejoin_state state, enum rejoin_wait wait,
+			const struct node *other);
+/* Checks that Sentinel n is ready to monitor the master of g. */
+void rejoin_check_sentinel(const struct model *m, const struct group *g, const struct node *n,
+			   struct rejoin *r);
 
 const char *rejoin_wait_name(enum rejoin_wait wait);
 /* Buffer size for rejoin_text. */

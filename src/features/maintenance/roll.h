@@ -125,6 +125,10 @@ const char *roll_action_name(enum roll_action action);
 const char *roll_role_name(const struct roll_member *member);
 #define ROLL_TEXT_BYTES WITH_ADDRESSES(3, 300)
 char *roll_member_name(const struct roll_member *member, char out[static ENDPOINT_TEXT_BYTES]);
+/* Describes what a member that is down or not yet ready is waiting for, as text that follows its
+ * name. */
+char *roll_wait_text(const struct roll_plan *p, const struct roll_member *member,
+		     char out[static REJOIN_TEXT_BYTES]);
 /* Writes the step's name: the address of its node, or the name of its host. */
 char *roll_step_name(const struct roll_plan *p, const struct roll_step *s,
 		     char out[static ENDPOINT_TEXT_BYTES]);

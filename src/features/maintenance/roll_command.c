@@ -1,5 +1,5 @@
 /* Writes the command that restarts a node. It is text to copy: redoubt never runs it. */
-#include "features/maintenance/roll_private.h"
+#include "features/maintenance/roll.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* Formats the rows of a rolling restart's plan. */
-#include "features/maintenance/roll_private.h"
+#include "features/maintenance/roll.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* Internal interface of the files that decide whether nodes may stop. */
+/* Adds reasons to the verdict on a stop. */
 #ifndef MAINTENANCE_STOP_PRIVATE_H
 #define MAINTENANCE_STOP_PRIVATE_H
 
@@ -18,14 +18,5 @@ struct stop_ctx {
 /* Adds a reason against the stop, with its text. */
 __attribute__((format(printf, 3, 4))) void
 stop_add_reason(struct stop_ctx *s, struct stop_reason reason, const char *format, ...);
-/* Checks which copies of a group's data remain when some of its servers stop. */
-void stop_check_copies(struct stop_ctx *s, const struct deployment *d, const struct group *g);
-/* Checks the restart of one server: its version, data and settings. */
-void stop_check_server(struct stop_ctx *s, const struct node *n);
-/* Checks whether enough Sentinels would remain for a failover of the group. */
-void stop_check_sentinels(struct stop_ctx *s, const struct group *g);
-/* Checks whether enough masters would remain for a failover in the cluster. For a planned stop,
- * also checks for running failovers and slot migrations. */
-void stop_check_cluster(struct stop_ctx *s, const struct deployment *d, const struct node *first);
 
 #endif

@@ -7,7 +7,7 @@
 
 #include "analysis/health/availability.h"
 #include "analysis/host/zone.h"
-#include "features/maintenance/rejoin_private.h"
+#include "features/maintenance/rejoin.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/repoint_plan.h"
 #include "model/address.h"
