@@ -1,7 +1,7 @@
 /*
  * The remedies (remedy_table.h) of each cause of a broken link, each form of step without a dialog
- * of its own, and each fact; the most useful first. A problem's remedies
- * are in its row of problem_kinds.h. Only leads.c includes this file.
+ * of its own, and each fact; the most useful first. A problem's remedies are in its row of
+ * problem_kinds.h. Only leads.c includes this file.
  * Without a row, Enter shows the reason and where the log is.
  */
 

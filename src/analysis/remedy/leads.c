@@ -3,7 +3,6 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "analysis/drift/differences.h"
 #include "analysis/membership/lookalike.h"
 #include "analysis/plan/plan_text.h"
 #include "analysis/sentinel/promotion_acl.h"
@@ -11,7 +10,6 @@
 #include "base/text.h"
 #include "model/clients/client_errors.h"
 #include "model/load/slow_calls.h"
-#include "model/node_settings.h"
 #include "model/replication/full_resync.h"
 
 #define USER_BYTES_EXACT 40

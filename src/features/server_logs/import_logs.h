@@ -1,5 +1,5 @@
 /* Copies the events and failovers from before redoubt started out of a model made from server logs
- * (features/server_logs/apply_logs.h). */
+ * (apply_logs.h). */
 #ifndef SERVER_LOGS_IMPORT_LOGS_H
 #define SERVER_LOGS_IMPORT_LOGS_H
 

@@ -17,4 +17,5 @@ libfeatures_a_SOURCES += \
 	src/features/server_logs/log_resolve.h \
 	src/features/server_logs/log_servers.c \
 	src/features/server_logs/log_warnings.h \
+	src/features/server_logs/run_explain.c \
 	src/features/server_logs/server_logs.c src/features/server_logs/server_logs.h

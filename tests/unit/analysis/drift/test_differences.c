@@ -1,6 +1,8 @@
 /* Tests the comparison of a replica with its master, and the advice to resync it. */
 #include "config.h"
 
+#include <jansson.h>
+
 #include "analysis/drift/differences.h"
 #include "analysis/health/health.h"
 #include "io/redis/acl_rules.h"

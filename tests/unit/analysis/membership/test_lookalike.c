@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "analysis/remedy/leads.h"
+#include "features/doctor/doctor.h"
 #include "model/plan/relation.h"
 #include "model/sentinel/sides.h"
 #include "model/store.h"
