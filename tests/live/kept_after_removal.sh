@@ -18,8 +18,13 @@ redoubt_shows() {
 	recorded_json "$RECORDING" | jq -e "$1" >/dev/null
 }
 
+# Not from the recording, which is late and slow to read: the old master is watched for only seconds after it resumes.
 has_event() {
-	"$REDOUBT" --replay "$RECORDING" --events 2>/dev/null | grep -q -e " $1 .*:$old "
+	grep -q -e " $1 .*:$old " "$LOG"
+}
+
+has_no_group() {
+	WATCHER_PORT=$SERVED fact_holds '.masters == []'
 }
 
 has_polled_beyond() {
@@ -38,7 +43,7 @@ wait_until_seen_idle() {
 }
 
 # hang_and_remove KEYS [SETTING VALUE]: the master hangs with that many expiring keys, is replaced, and the Sentinels forget the group.
-# File descriptor 7 is a client of that master.
+# File descriptor 7 is a client of that master. Resume it within 30 s, or it leaves the deployment unseen.
 hang_and_remove() {
 	local port
 	start_set
@@ -59,7 +64,7 @@ hang_and_remove() {
 		".deployments[0].failovers | any(.new_master == \"127.0.0.1:$new\" and .origin == \"observed\")"
 	wait_for 60 "the keys are due" eval "[ \"\$(cli $new exists lock:1 lock:$1)\" = 0 ]"
 	for port in "${S[@]}"; do scli "$port" sentinel remove mymaster; done >/dev/null
-	wait_for 60 "redoubt drops the group" redoubt_shows '.deployments[0].masters == []'
+	wait_for 60 "redoubt drops the group" has_no_group
 }
 
 resume_until_it_leaves() {
@@ -91,7 +96,7 @@ hang_and_remove 50 min-replicas-to-write 1
 printf 'CONFIG SET min-replicas-to-write 0\r\nSET order paid\r\nCONFIG SET min-replicas-to-write 1\r\n' >&7
 resume_until_it_leaves
 equal "the old master has accepted a write" paid "$(cli "$old" get order)"
-equal "a write in a stream that may not be read is a loss" lost "$(lost_writes .state)"
+wait_equal 60 "a write in a stream that may not be read is a loss" lost lost_writes .state
 end_case
 
 # The server sends its stream and exits at once, so no poll sees the change.

@@ -229,6 +229,13 @@ static bool is_listed_anywhere(const struct model *m, const struct node *n)
 	return false;
 }
 
+/* Such a master accepts the writes that waited in its sockets, and only later polls show them. */
+static bool has_just_returned(const struct model *m, const struct node *n)
+{
+	return m->rules >= RULES_2_1 && node_says_master(n) && n->link.since_ms > n->monitored_ms &&
+	       m->now_ms - n->link.since_ms <= wait_for(m, AUTHORITY_DIRECT);
+}
+
 /* For a server whose master is no longer monitored. */
 static bool is_abandoned(const struct model *m, const struct node *n)
 {
@@ -240,7 +247,7 @@ static bool is_abandoned(const struct model *m, const struct node *n)
 	bool may_be_second_master = g && group_left_behind(m, g) == n;
 	int64_t wait_ms = wait_for(m, AUTHORITY_DIRECT);
 
-	if (is_in_outage || may_be_second_master)
+	if (is_in_outage || may_be_second_master || has_just_returned(m, root))
 		wait_ms = m->leave_after_ms;
 	return n->monitored_ms != 0 && deployment_of(m, n)->listed_ms - n->monitored_ms > wait_ms;
 }

@@ -383,6 +383,24 @@ static void unmonitored_master_leaves_with_its_replicas(void **state)
 	assert_int_equal(events_of(&s->w, EVENT_NODE_JOINED), 0);
 }
 
+static void unmonitored_master_is_polled_after_its_return(void **state)
+{
+	struct site *s = *state;
+
+	s->nodes[0].runs = false;
+	run_for(s, 2);
+	s->name = NULL;
+	run_for(s, 2 * SETTLE_S);
+	link_up(&s->w, 21001);
+	tick(&s->w, 1000);
+	assert_true(is_member(&s->w, 21001));
+	s->nodes[0].runs = true;
+	run_for(s, 2);
+	assert_true(is_member(&s->w, 21001));
+	run_for(s, SETTLE_S);
+	assert_false(is_member(&s->w, 21001));
+}
+
 /* SENTINEL MONITOR starts again at epoch 0. */
 static void silent_sentinel_does_not_outvote_the_others(void **state)
 {
@@ -712,6 +730,7 @@ int main(void)
 	    SITE_TEST(better_copy_stays_until_it_is_gone),
 	    SITE_TEST(renamed_master_keeps_its_replicas),
 	    SITE_TEST(unmonitored_master_leaves_with_its_replicas),
+	    SITE_TEST(unmonitored_master_is_polled_after_its_return),
 	    SITE_TEST(silent_sentinel_does_not_outvote_the_others),
 	    SITE_TEST(dead_chained_target_stays),
 	    SITE_TEST(noquorum_is_rechecked_once_peers_return),
