@@ -45,7 +45,7 @@ give_back() {
 	return "${PIPESTATUS[0]}"
 }
 
-# A write that waited in the sockets of a stopped master was repeated at the new one, which has a newer value then.
+# A writer repeats a write at the new master if the old one's reply is late or lost. That key has a newer value then.
 give_back_all_but_repeated() {
 	give_back || { [ $? -eq 8 ] && ! grep '^leave' "$WORK/given" | grep -qv ': changed, '; }
 }
@@ -136,9 +136,9 @@ wait_equal 60 "they are complete once it is demoted" complete kept state
 stop_writing
 lost=$(missing)
 check "without redoubt $lost acknowledged writes would be lost" [ "$lost" -gt 0 ]
-check "they are given back" give_back
+check "they are given back" give_back_all_but_repeated
 equal "nothing that was acknowledged is lost" 0 "$(missing)"
-equal "nothing is left to decide" given-back "$(kept state)"
+equal "and are listed as given back" given-back "$(kept state)"
 
 # --- a master that hangs and wakes up ---------------------------------------------------------------
 
@@ -175,7 +175,7 @@ give_back >/dev/null
 equal "they cannot go back while more may come" 5 $?
 cli "$old" replicaof 127.0.0.1 "$(master_port)" >/dev/null
 wait_equal 60 "they are complete once somebody demotes it" complete kept state
-check "they are given back" give_back
+check "they are given back" give_back_all_but_repeated
 equal "nothing that was acknowledged is lost" 0 "$(missing)"
 cli "$old" acl setuser watcher on >/dev/null
 cli "$old" client kill type normal >/dev/null # a Sentinel does not close a connection whose login was refused

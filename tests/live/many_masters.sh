@@ -32,25 +32,36 @@ start_with_all() {
 	} >"$WORK/$1/node.conf"
 	launch_node "$1" --sentinel
 	wait_for 60 "Sentinel on port $1 answers" sentinel_answers "$1" || bail "Sentinel on port $1 starts"
-	# All names share one master, which passes each hello message to more than 200 subscribers.
-	scli "$1" sentinel debug publish-period 10000 >/dev/null 2>&1
+	# All names share one master, which passes each hello message to more than 200 subscribers. On a busy machine the
+	# Sentinels would fall behind, and flag every name as down.
+	scli "$1" sentinel debug publish-period 600000 ping-period 5000 >/dev/null 2>&1
 }
 
 watches_all() {
 	[ "$(scli "$1" info sentinel | grep -c '^master[0-9]*:.*status=ok.*sentinels=3')" -eq $((NAMES + 1)) ]
 }
 
-# told NAME: that somebody stands alone there.
-told() {
-	jq -e -n --arg subject "$1" 'first(inputs | select(.event == "+disagreement" and .subject == $subject))' "$WORK/events"
+# told_ms NAME: prints when redoubt told that somebody stands alone there.
+told_ms() {
+	jq -e -n --arg subject "$1" 'first(inputs | select(.event == "+disagreement" and .subject == $subject)) | .time |
+		(.[:19] + "Z" | fromdate) * 1000 + (.[20:23] | tonumber)' "$WORK/events"
 }
 
-# answered PORT: has it answered SENTINEL MASTERS since the last look? The rest of a round has 460 bytes per name.
-SENT=0
+# told_early NAME: within 8 s of a change that was just made. The event has the time, since this script may look late.
+told_early() {
+	local changed_ms
+	changed_ms=$(now_ms)
+	wait_for 60 "the disagreement about $1" told_ms "$1" && [ $(($(told_ms "$1") - changed_ms)) -lt 8000 ]
+}
+
+# answered PORT: has it answered SENTINEL MASTERS since the last look? The rest of a round has 460 bytes per name, and a
+# late look sees several rounds.
+SENT=0 LOOKED_MS=0
 answered() {
-	local before=$SENT
+	local before=$SENT before_ms=$LOOKED_MS
+	LOOKED_MS=$(now_ms)
 	SENT=$(scli "$1" info stats | tr -d '\r' | sed -n 's/^total_net_output_bytes://p')
-	[ $((SENT - before)) -gt $((NAMES * 600)) ]
+	[ "$before" -eq 0 ] || [ $((SENT - before)) -gt $((NAMES * 600 * (1 + ($(now_ms) - before_ms) / 2000))) ]
 }
 
 # rests PORT: it is asked every 10 s instead of every 2 s, and was just now: the next time would be late.
@@ -70,14 +81,14 @@ done
 for port in "${SENTINELS[@]}"; do
 	wait_for 120 "Sentinel $port watches all" watches_all "$port" || bail "Sentinel $port watches $NAMES names"
 done
-start_events "$WORK/events" -i 2 "127.0.0.1:${SENTINELS[0]}"
+start_events "$WORK/events" -i 2 --timeout 20 "127.0.0.1:${SENTINELS[0]}"
 wait_check 120 "while all is well it is asked for all of them now and then" rests "${SENTINELS[1]}"
 check "nobody disagrees" [ "$(grep -c '"+disagreement"' "$WORK/events")" -eq 0 ]
 
 scli "${SENTINELS[1]}" sentinel set m7 quorum 3 >/dev/null
-wait_check 8 "a quorum that somebody changed is told before that" told m7
+check "a quorum that somebody changed is told before that" told_early m7
 scli "${SENTINELS[2]}" sentinel remove m9 >/dev/null
 monitor m9 "$OTHER" | scli "${SENTINELS[2]}" >/dev/null
-wait_check 8 "and so is another master" told m9
+check "and so is another master" told_early m9
 
 finish

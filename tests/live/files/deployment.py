@@ -116,6 +116,8 @@ class Deployment:
             self.create_cluster()
         wait_for("the replicas connect", lambda: all(node.is_linked() for node in self.nodes))
         wait_for("the master accepts writes", lambda: master.client.set("b", 1))
+        # After a diskless sync the stream starts up to a second late, and a save without a key would end at once.
+        wait_for("the replicas have the key", lambda: all(node.client.dbsize() for node in self.nodes))
         for sentinel in self.sentinels:
             sentinel.configure("file", [f"sentinel monitor mymaster {master.host} {master.port} 2",
                                         f"sentinel announce-ip {sentinel.host}"])
