@@ -22,7 +22,7 @@ static void kill_group(int number)
 	kill(0, SIGKILL);
 }
 
-static _Noreturn void supervise(const char *path, const struct capture *c)
+static _Noreturn void supervise(const char *path, const struct process_capture *c)
 {
 	int status = 0;
 	struct pollfd parent = {.fd = STATUS_FD}; /* reports an error once it has no reader */
@@ -43,7 +43,7 @@ static _Noreturn void supervise(const char *path, const struct capture *c)
 	_exit(0);
 }
 
-static bool read_output(struct capture *c, int fd)
+static bool read_output(struct process_capture *c, int fd)
 {
 	char excess[4096];
 	bool is_full = c->len == c->size;
@@ -57,7 +57,7 @@ static bool read_output(struct capture *c, int fd)
 }
 
 /* Ends with the program, not with its output: an agent that it started may keep the pipe open. */
-static void collect(struct capture *c, int output, int ended)
+static void collect(struct process_capture *c, int output, int ended)
 {
 	struct pollfd fds[] = {{.fd = output, .events = POLLIN}, {.fd = ended, .events = POLLIN}};
 
@@ -68,7 +68,7 @@ static void collect(struct capture *c, int output, int ended)
 		;
 }
 
-static void check_status(const struct capture *c, int ended, struct buf *err)
+static void check_status(const struct process_capture *c, int ended, struct buf *err)
 {
 	int status;
 
@@ -88,7 +88,7 @@ static void close_pair(int a, int b)
 		close(b);
 }
 
-bool process_capture(struct capture *c, struct buf *err)
+bool process_capture(struct process_capture *c, struct buf *err)
 {
 	char path[4096];
 	int output[2] = {-1, -1}, ended[2] = {-1, -1};

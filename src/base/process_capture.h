@@ -7,7 +7,7 @@
 
 #include "base/buf.h"
 
-struct capture {
+struct process_capture {
 	char *const *argv;  /* the program is searched in PATH */
 	unsigned timeout_s; /* then its process group is killed */
 	bool shows_errors;  /* it inherits standard error, instead of /dev/null */
@@ -16,6 +16,6 @@ struct capture {
 };
 
 /* Returns true if the program exited with 0. The reason in err contains none of its output. */
-bool process_capture(struct capture *c, struct buf *err);
+bool process_capture(struct process_capture *c, struct buf *err);
 
 #endif

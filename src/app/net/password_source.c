@@ -115,11 +115,11 @@ char *password_from_command(const char *command, bool shows_errors, struct buf *
 
 	if (!argv_split(command, &words, err))
 		return NULL;
-	struct capture run = {.argv = words.argv,
-			      .timeout_s = COMMAND_TIMEOUT_S,
-			      .shows_errors = shows_errors,
-			      .output = line,
-			      .size = sizeof(line)};
+	struct process_capture run = {.argv = words.argv,
+				      .timeout_s = COMMAND_TIMEOUT_S,
+				      .shows_errors = shows_errors,
+				      .output = line,
+				      .size = sizeof(line)};
 	bool succeeded = process_capture(&run, &why);
 
 	if (succeeded)

@@ -7,12 +7,12 @@
 #include "base/number.h"
 #include "features/lost_writes/command_words.h"
 
-#define NAME_BYTES 48
+#define RULE_NAME_BYTES 48
 
 /* The key positions of one command: every step-th argument from `first` to `last`. A negative
  * `last` counts from the end. `first` is 0 if no key has a fixed position. */
 struct rule {
-	char name[NAME_BYTES]; /* in lower case; "xgroup|create" for a subcommand */
+	char name[RULE_NAME_BYTES]; /* in lower case; "xgroup|create" for a subcommand */
 	int32_t first, last, step;
 	bool movable, container;
 };
@@ -49,9 +49,9 @@ static bool parse_position(const struct reply *r, int32_t *out)
 	return true;
 }
 
-static bool copy_lowercase(char name[NAME_BYTES], const char *text, size_t len)
+static bool copy_lowercase(char name[RULE_NAME_BYTES], const char *text, size_t len)
 {
-	if (len == 0 || len >= NAME_BYTES)
+	if (len == 0 || len >= RULE_NAME_BYTES)
 		return false;
 	for (size_t i = 0; i < len; i++)
 		name[i] = (char)tolower((unsigned char)text[i]);
@@ -121,8 +121,8 @@ static const struct rule *find_rule(const struct key_rules *r, const struct buff
 	if (!copy_lowercase(wanted.name, w->argv[0].data, len))
 		return NULL;
 	rule = bsearch(&wanted, r->rules, r->count, sizeof(wanted), compare_names);
-	if (!rule || !rule->container || w->argc < 2 || len + 1 >= NAME_BYTES ||
-	    w->argv[1].len >= NAME_BYTES - len - 1 ||
+	if (!rule || !rule->container || w->argc < 2 || len + 1 >= RULE_NAME_BYTES ||
+	    w->argv[1].len >= RULE_NAME_BYTES - len - 1 ||
 	    !copy_lowercase(wanted.name + len + 1, w->argv[1].data, w->argv[1].len))
 		return rule;
 	wanted.name[len] = '|';

@@ -80,7 +80,7 @@ bool log_command_expand(const char *command, const struct endpoint *addr, const 
 #define BATCH_MS   60000
 #define CANCEL_MS  200
 
-struct command {
+struct log_command {
 	char *name;
 	struct argv_list words;
 	ev_child child;
@@ -98,7 +98,7 @@ struct log_fetch {
 	struct model *logged;
 	struct argv_list files;
 	char **env, program[PATH_MAX];
-	struct command commands[LOG_COMMANDS_MAX];
+	struct log_command commands[LOG_COMMANDS_MAX];
 	size_t count, first, end; /* the running batch is from first to end */
 	struct buf error;
 	log_fetch_done *done;
@@ -128,7 +128,7 @@ void log_fetch_fail(struct log_fetch *f, const char *name, const char *why)
 
 static bool has_command(const struct log_fetch *f, const struct argv_list *words)
 {
-	for (const struct command *c = f->commands; c < f->commands + f->count; c++) {
+	for (const struct log_command *c = f->commands; c < f->commands + f->count; c++) {
 		bool is_same = c->words.count == words->count;
 
 		for (size_t i = 0; is_same && i < words->count; i++)
@@ -147,7 +147,7 @@ void log_fetch_add_command(struct log_fetch *f, const char *name, struct argv_li
 		argv_free(&words);
 	else
 		f->commands[f->count++] =
-		    (struct command){.name = mem_strdup(name), .words = words, .output = -1};
+		    (struct log_command){.name = mem_strdup(name), .words = words, .output = -1};
 }
 
 /* --- in the background ------------------------------------------------------------------------ */
@@ -176,7 +176,7 @@ static void read_files(void *data)
 static void read_batch(void *data)
 {
 	struct log_fetch *f = data;
-	struct command *batch = f->commands + f->first;
+	struct log_command *batch = f->commands + f->first;
 	struct log_reader *readers[BATCH_SIZE];
 	struct pollfd fds[BATCH_SIZE];
 	size_t count = f->end - f->first, open_count = 0, source = f->logs->source_count;
@@ -215,14 +215,14 @@ static void build_model(void *data)
 
 static void on_child(struct ev_loop *loop, ev_child *w, int events)
 {
-	struct command *c = w->data;
+	struct log_command *c = w->data;
 
 	(void)events;
 	c->status = w->rstatus;
 	ev_child_stop(loop, w);
 }
 
-static void start_command(struct log_fetch *f, struct command *c)
+static void start_command(struct log_fetch *f, struct log_command *c)
 {
 	int fds[2];
 	pid_t pid;
@@ -244,7 +244,7 @@ static void start_command(struct log_fetch *f, struct command *c)
 	close(fds[1]);
 }
 
-static void kill_command(struct log_fetch *f, struct command *c)
+static void kill_command(struct log_fetch *f, struct log_command *c)
 {
 	if (ev_is_active(&c->child) && !ev_is_pending(&c->child))
 		kill(-c->child.pid, SIGKILL);
@@ -258,7 +258,7 @@ static void finish(void *data)
 	char why[128];
 
 	f->job = NULL;
-	for (const struct command *c = f->commands; c < f->commands + f->count; c++) {
+	for (const struct log_command *c = f->commands; c < f->commands + f->count; c++) {
 		text_format(why, sizeof(why), "the command failed with status %d",
 			    WIFEXITED(c->status) ? WEXITSTATUS(c->status)
 						 : 128 + WTERMSIG(c->status));
@@ -299,7 +299,7 @@ static void release(void *data)
 {
 	struct log_fetch *f = data;
 
-	for (struct command *c = f->commands; c < f->commands + f->count; c++) {
+	for (struct log_command *c = f->commands; c < f->commands + f->count; c++) {
 		free(c->name);
 		argv_free(&c->words);
 		buf_free(&c->error);

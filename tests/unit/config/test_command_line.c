@@ -166,10 +166,10 @@ static void first_line_of_a_successful_command_is_the_password(void **state)
 static void command_is_killed_after_its_timeout(void **state)
 {
 	char program[] = "sleep", seconds[] = "60", output[8];
-	struct capture c = {.argv = (char *[]){program, seconds, NULL},
-			    .timeout_s = 1,
-			    .output = output,
-			    .size = sizeof(output)};
+	struct process_capture c = {.argv = (char *[]){program, seconds, NULL},
+				    .timeout_s = 1,
+				    .output = output,
+				    .size = sizeof(output)};
 	struct buf err = BUF_INIT;
 
 	(void)state;
