@@ -1,7 +1,8 @@
 # One make builds everything. Each tier is a directory and a library, and lists its files in its local.mk.
 # scripts/check-layers and scripts/check-calls define what a tier may include and call.
 
-AM_CPPFLAGS = -include config.h -I$(srcdir)/src -I$(srcdir) -DTHEME_DIR='"$(pkgdatadir)/themes"' $(CURSES_CFLAGS) $(HIREDIS_CFLAGS) \
+AM_CPPFLAGS = $(QUICK_FLAGS) -include config.h -I$(srcdir)/src -I$(srcdir) -DTHEME_DIR='"$(pkgdatadir)/themes"' \
+	$(CURSES_CFLAGS) $(HIREDIS_CFLAGS) \
 	$(INIH_CFLAGS) $(JANSSON_CFLAGS) $(OPENSSL_CFLAGS) $(ZSTD_CFLAGS) $(ZLIB_CFLAGS) $(MICROHTTPD_CFLAGS) $(CMOCKA_CFLAGS)
 AM_CFLAGS = $(WARN_CFLAGS) $(SAN_FLAGS)
 AM_LDFLAGS = $(SAN_FLAGS)
@@ -79,6 +80,7 @@ include tests/live/local.mk
 include tests/tools/local.mk
 include tests/sim/local.mk
 include bench/local.mk
+include scripts/quick/local.mk
 
 # Runs the live test ONE_TEST, with only the programs that live tests use. `make check` would first link every unit test.
 .PHONY: check-one

@@ -3,6 +3,11 @@ AC_INIT([redoubt], [2.0.0])
 AC_CONFIG_SRCDIR([src/main.c])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_HEADERS([config.h])
+
+AC_ARG_ENABLE([quick-build],
+	[AS_HELP_STRING([--enable-quick-build], [precompile headers, and track dependencies with -MMD; needs GNU make])])
+AS_IF([test "x$enable_quick_build" = xyes], [enable_dependency_tracking=no])
+
 AM_INIT_AUTOMAKE([1.16 foreign subdir-objects dist-xz no-dist-gzip])
 AM_SILENT_RULES([yes])
 
@@ -13,6 +18,11 @@ AC_USE_SYSTEM_EXTENSIONS
 AM_PROG_AR
 AC_PROG_RANLIB
 AC_SYS_LARGEFILE
+
+AM_CONDITIONAL([QUICK_BUILD], [test "x$enable_quick_build" = xyes])
+# clang refuses a header that was precompiled with other flags.
+AC_CHECK_DECL([__clang__], [can_precompile=no], [can_precompile=$enable_quick_build])
+AM_CONDITIONAL([PRECOMPILE], [test "x$can_precompile" = xyes])
 
 # Warnings that the project keeps at zero, on gcc and clang.
 WARN_CFLAGS="-std=c11 -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla -Wpointer-arith -Wwrite-strings"

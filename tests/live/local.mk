@@ -8,11 +8,21 @@ LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults same_word 
 	preflight dashboard moved late_strangers many_masters uncounted load writes one_place watchman \
 	switchover_outdated sentinels core_cluster successor roll data starter evidence endpoint proxy reach copies \
 	hangup cli rescue fresh_once grafana_tiles client_errors names slow contact bastion gates tls_probe core_crash replay replies long_hosts service_names host_names gate_lists
-.PHONY: check-unit check-core check-idle check-rest check-live check-large
+.PHONY: first-tier check-unit check-core check-idle check-rest check-live check-large
+# The first tier leaves out the unit tests that need more than about 3 s of CPU time, and builds only what it runs.
+SLOW_UNIT_TESTS = test_addresses test_alerts test_dashboard_run test_drain_run test_every_step test_give_back \
+	test_keep_permits test_menu_view test_model_limits test_peers test_plan_states test_recovery test_sides \
+	test_switchover_faults
+FIRST_TESTS = tests/golden/golden tests/golden/cut_words tests/routines/test_judge `printf '%s\n' $(UNIT_TESTS) | \
+	$(AWK) -F/ -v slow=' $(SLOW_UNIT_TESTS) ' '!index(slow, " " $$NF " ") { printf "%s ", $$0 }'`
+FIRST_TARGETS = $(FIRST_TESTS) tests/routines/replay tests/tools/judge tests/tools/keyboard
+CHECK_FIRST = $(AM_MAKEFLAGS) check check_PROGRAMS="$(FIRST_TARGETS)"
+first-tier:
+	@$(MAKE) $(CHECK_FIRST) TESTS=
 check-unit:
-	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/golden/golden tests/golden/cut_words $(ROUTINES_TESTS) $(UNIT_TESTS)"
+	@$(MAKE) $(CHECK_FIRST) TESTS="tests/routines/some.sh $(FIRST_TESTS)"
 check-core:
-	@$(MAKE) $(AM_MAKEFLAGS) check TEST_SUITE_LOG=core-suite.log TESTS="`cd $(srcdir) && echo tests/live/core_*.sh`"
+	@$(MAKE) $(CHECK_FIRST) TEST_SUITE_LOG=core-suite.log TESTS="`cd $(srcdir) && echo tests/live/core_*.sh`"
 # The full tier runs `make check` in two parts. These long tests have no deadlines, so they can wait for an idle core.
 IDLE_TESTS = $(ROUTINES_TESTS) $(EXHAUSTIVE_TESTS)
 check-idle:
