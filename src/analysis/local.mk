@@ -10,12 +10,9 @@ libanalysis_a_SOURCES += \
 	src/analysis/alert/saved_acks.c src/analysis/alert/saved_acks.h
 
 libanalysis_a_SOURCES += \
-	src/analysis/clients/busy_script.c \
 	src/analysis/clients/client_checks.c src/analysis/clients/client_checks.h \
 	src/analysis/clients/client_format.c \
 	src/analysis/clients/client_recovery.c src/analysis/clients/client_recovery.h \
-	src/analysis/clients/connection_leak.c \
-	src/analysis/clients/monitors.c \
 	src/analysis/clients/private_names.c src/analysis/clients/private_names.h
 
 libanalysis_a_SOURCES += \
@@ -26,15 +23,12 @@ libanalysis_a_SOURCES += \
 	src/analysis/cluster/slot_heat.c src/analysis/cluster/slot_heat.h
 
 libanalysis_a_SOURCES += \
-	src/analysis/copies/compare.c \
 	src/analysis/copies/copies.c src/analysis/copies/copies.h \
 	src/analysis/copies/copy_text.c src/analysis/copies/copy_text.h \
 	src/analysis/copies/overwrite.c src/analysis/copies/overwrite.h
 
 libanalysis_a_SOURCES += \
-	src/analysis/drift/acl_differences.c \
 	src/analysis/drift/differences.c src/analysis/drift/differences.h \
-	src/analysis/drift/differences_private.h \
 	src/analysis/drift/modules.c src/analysis/drift/modules.h \
 	src/analysis/drift/resync_check.c src/analysis/drift/resync_check.h
 
@@ -69,12 +63,10 @@ libanalysis_a_SOURCES += \
 	src/analysis/failover/ranking.c src/analysis/failover/ranking.h \
 	src/analysis/failover/readiness.c src/analysis/failover/readiness.h \
 	src/analysis/failover/readiness_candidate.c \
-	src/analysis/failover/readiness_data.c \
 	src/analysis/failover/readiness_list.c \
 	src/analysis/failover/past_obstacle.c src/analysis/failover/past_obstacle.h \
 	src/analysis/failover/readiness_private.h \
 	src/analysis/failover/readiness_votes.c src/analysis/failover/readiness_votes.h \
-	src/analysis/failover/readiness_writes.c \
 	src/analysis/failover/successor.c src/analysis/failover/successor.h
 
 libanalysis_a_SOURCES += \
@@ -90,14 +82,9 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/check_replica.c \
 	src/analysis/health/check_sentinel.c \
 	src/analysis/health/check_server.c \
-	src/analysis/health/check_shard.c \
 	src/analysis/health/check_storage.c \
 	src/analysis/health/connect_advice.c src/analysis/health/connect_advice.h \
-	src/analysis/health/details_address.c \
-	src/analysis/health/details_client.c \
-	src/analysis/health/details_cluster.c \
-	src/analysis/health/details_data.c \
-	src/analysis/health/details_facts.c \
+	src/analysis/health/details_server.c \
 	src/analysis/health/details_group.c \
 	src/analysis/health/details_link.c \
 	src/analysis/health/details_private.h \
@@ -121,7 +108,6 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/problem_kinds_slow.h \
 	src/analysis/health/problem_log.c \
 	src/analysis/health/restart_advice.c src/analysis/health/restart_advice.h \
-	src/analysis/health/script_race.c \
 	src/analysis/health/suspicion.c src/analysis/health/suspicion.h
 
 libanalysis_a_SOURCES += \
@@ -152,17 +138,13 @@ libanalysis_a_SOURCES += \
 	src/analysis/plan/plan_forms.h \
 	src/analysis/plan/plan_lookalike.c \
 	src/analysis/plan/plan_relatives.c \
-	src/analysis/plan/plan_additions.c \
 	src/analysis/copies/kept_files.c src/analysis/copies/kept_files.h \
-	src/analysis/plan/plan_manager.c \
 	src/analysis/plan/plan_master.c \
 	src/analysis/plan/plan_members.c \
-	src/analysis/plan/plan_order.c \
 	src/analysis/plan/plan_private.h \
 	src/analysis/plan/plan_problems.c \
 	src/analysis/plan/plan_promotion.c \
 	src/analysis/plan/plan_reasons.c \
-	src/analysis/plan/plan_split.c \
 	src/analysis/plan/plan_strangers.c \
 	src/analysis/plan/plan_text.c \
 	src/analysis/plan/plan_text.h \
@@ -236,13 +218,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/status_line/discovery.c src/analysis/status_line/discovery.h \
 	src/analysis/status_line/headline.c src/analysis/status_line/headline.h \
 	src/analysis/status_line/headline_wording.c \
-	src/analysis/status_line/headline_cause.c \
-	src/analysis/status_line/headline_effect.c \
 	src/analysis/status_line/headline_facts.c \
-	src/analysis/status_line/headline_loss.c \
-	src/analysis/status_line/headline_progress.c \
-	src/analysis/status_line/headline_remark.c \
-	src/analysis/status_line/headline_many_down.c \
 	src/analysis/status_line/headline_news.c \
 	src/analysis/status_line/headline_outage.c \
 	src/analysis/status_line/headline_private.h \

@@ -49,10 +49,4 @@ bool client_checks_need_second_poll(const struct node *n);
 enum placeholder_result client_placeholder(const struct format_ctx *s, const struct problem *p,
 					   const char *word, char *out, size_t size);
 
-/* --- internal to src/analysis/clients: update a node's client state from a new reply --- */
-void monitors_observe(struct model *m, const struct observation *obs, struct node *n);
-void leak_observe_info(struct model *m, struct node *n);
-void leak_observe_client_list(struct model *m, struct node *n);
-void script_observe(struct model *m, const struct observation *obs, struct node *n);
-
 #endif

@@ -45,21 +45,13 @@ void prove_cluster_voters(struct readiness_ctx *w);
  * reasons to w->r. */
 void readiness_check_last_failover(struct readiness_ctx *w);
 
-/* --- readiness_candidate.c: the voters know and reach a replica, and would promote it --- */
+/* --- readiness_candidate.c --- */
 void prove_sentinel_candidate(struct readiness_ctx *w);
 void prove_cluster_candidate(struct readiness_ctx *w);
 void prove_standalone_candidate(struct readiness_ctx *w);
-/* Iterates over the replicas that may be promoted. *cursor starts at 0. Returns NULL at the end. */
-const struct node *readiness_next_candidate(const struct readiness_ctx *w, size_t *cursor);
-/* Writes the candidate's address, or "each candidate" if there are several. Returns out. */
-const char *readiness_candidate_name(const struct readiness_ctx *w,
-				     char out[static ENDPOINT_TEXT_BYTES]);
-bool readiness_master_is_gone(const struct readiness_ctx *w);
 
-/* --- readiness_data.c: the candidate has this master's current data --- */
 void prove_data(struct readiness_ctx *w);
 
-/* --- readiness_writes.c: once promoted, it accepts the clients' writes --- */
 void prove_writes(struct readiness_ctx *w);
 
 #endif

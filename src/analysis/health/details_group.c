@@ -1,17 +1,24 @@
-/* The placeholders of problem texts for a group's master, a second master and the Sentinels. */
-#include "analysis/health/details_private.h"
-
+/* The placeholders of problem texts for a group's master, a second master, and the Sentinels or the
+ * cluster that watch it. */
+#include "analysis/cluster/bus.h"
+#include "analysis/cluster/dissent.h"
+#include "analysis/cluster/open_slots.h"
+#include "analysis/failover/cluster_votes.h"
 #include "analysis/failover/latest_failover.h"
+#include "analysis/failover/manual_failover.h"
 #include "analysis/health/availability.h"
+#include "analysis/health/details_private.h"
+#include "analysis/health/health_checks.h"
 #include "analysis/health/liveness.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/faults.h"
 #include "analysis/state/group_state.h"
 #include "analysis/state/transition.h"
 #include "base/units.h"
+#include "model/cluster/cluster_state.h"
 #include "model/failover/group_failover.h"
-#include "model/probe/probe.h"
 #include "model/failover/manager.h"
+#include "model/probe/probe.h"
 
 static void demotion_status(const struct detail *d)
 {
@@ -204,6 +211,107 @@ static void replaced_late(const struct detail *d)
 	}
 }
 
+/* --- a cluster's state, bus and slots --------------------------------------------------------- */
+
+/* Names the first failed master that owns slots: ": master 127.0.0.1:7000 failed". */
+static void failed_owner(const struct detail *d)
+{
+	size_t failed = 0;
+
+	for (size_t i = 0; i < d->d->group_count; i++) {
+		const struct node *n = model_node(d->m, d->d->groups[i]->master_id);
+
+		if (node_has_slots(n) && n->member->fail_since_ms != 0 && failed++ == 0)
+			WRITE(d, ": master %s failed", NAME(d, n));
+	}
+	if (failed > 1)
+		WRITE(d, ", and %zu more", failed - 1);
+}
+
+/* Writes why the cluster is down, if known. */
+static void cluster_cause(const struct detail *d)
+{
+	size_t uncovered = d->d->cluster ? SLOT_COUNT - d->d->cluster->assigned : 0;
+	struct cluster_votes votes;
+	struct cluster_state_counts w;
+
+	cluster_state_count(d->m, d->d, &w);
+	cluster_votes_of(d->m, d->d, NULL, &votes);
+	if (votes.up < votes.needed)
+		WRITE(d, ": %zu of %zu masters lost", votes.voting - votes.up, votes.voting);
+	else
+		failed_owner(d);
+	if (!d->out[0] && w.owners_answering < w.owners)
+		WRITE(d, ": %zu of %zu masters do not answer here", w.owners - w.owners_answering,
+		      w.owners);
+	else if (!d->out[0] && uncovered > 0)
+		WRITE(d, ": %zu slot%s no owner", uncovered, uncovered == 1 ? " has" : "s have");
+}
+
+static void bus_peer(const struct detail *d)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	struct bus_fault fault;
+
+	if (bus_fault_of(d->m, d->d, &fault) && fault.peer)
+		problem_shorten_addresses(d->s, endpoint_format(fault.peer, addr), d->out, d->size);
+}
+
+static void bus_versions(const struct detail *d)
+{
+	const struct node *newer;
+
+	if (bus_outdated_node(d->m, d->d, &newer))
+		WRITE(d, BUS_VERSIONS_ADVICE);
+}
+
+static void migration_error(const struct detail *d)
+{
+	const struct cluster *c = d->d->cluster;
+
+	if (c && (uint64_t)d->p->needed < c->migration_count)
+		WRITE(d, "%s", c->migrations[d->p->needed].message);
+}
+
+static void failover_mode(const struct detail *d)
+{
+	if (d->p->what != FAILOVER_GRACEFUL)
+		WRITE(d, "%s", cluster_failover_option(d->p->what));
+}
+
+static void half_open_slot(const struct detail *d)
+{
+	struct half_open_slot first;
+	char text[HALF_OPEN_BYTES];
+
+	if (half_open_slots(d->m, d->d, &first, 1) > 0) {
+		problem_shorten_addresses(d->s, half_open_text(&first, text, sizeof(text)), d->out,
+					  d->size);
+		WRITE(d, ": %s", half_open_impact(&first));
+	}
+}
+
+static void dissent(const struct detail *d)
+{
+	struct cluster_dissent found[DISSENTS_CHECKED_MAX];
+	size_t count = cluster_find_dissents(d->m, d->d, d->now_ms, found, DISSENTS_CHECKED_MAX);
+	char text[CLUSTER_DISSENT_BYTES];
+
+	for (size_t i = 0; !d->out[0] && i < count && i < DISSENTS_CHECKED_MAX; i++)
+		if (found[i].by == d->n && found[i].about == d->other) {
+			problem_shorten_addresses(
+			    d->s, cluster_dissent_text(&found[i], text, sizeof(text)), d->out,
+			    d->size);
+			WRITE(d, ": %s", cluster_dissent_impact(&found[i]));
+		}
+}
+
+static void old_epoch(const struct detail *d)
+{
+	if (cluster_has_old_epoch(d->m, d->n))
+		WRITE(d, "the masters refuse their votes for its old config epoch");
+}
+
 const struct placeholder group_placeholders[] = {
     {"replaced late", replaced_late, NODE | GROUP},
     {"how long", how_long, 0},
@@ -227,5 +335,14 @@ const struct placeholder group_placeholders[] = {
     {"agreement", agreement, GROUP},
     {"are down", are_down, GROUP},
     {"why", why_no_failover, GROUP},
+    {"old epoch", old_epoch, NODE},
+    {"owner", failed_owner, 0},
+    {"cause", cluster_cause, 0},
+    {"bus peer", bus_peer, 0},
+    {"bus versions", bus_versions, 0},
+    {"migration error", migration_error, 0},
+    {"form", failover_mode, 0},
+    {"half-open slot", half_open_slot, 0},
+    {"doubt", dissent, 0},
     {NULL, NULL, 0},
 };

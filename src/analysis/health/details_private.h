@@ -33,11 +33,7 @@ struct placeholder {
 
 /* Each table ends with a row without a word. */
 extern const struct placeholder link_placeholders[];
-extern const struct placeholder client_placeholders[];
-extern const struct placeholder data_placeholders[];
+extern const struct placeholder server_placeholders[];
 extern const struct placeholder group_placeholders[];
-extern const struct placeholder cluster_placeholders[];
-extern const struct placeholder fact_placeholders[];
-extern const struct placeholder address_placeholders[];
 
 #endif

@@ -65,9 +65,6 @@ bool node_is_internal(const struct model *m, const struct node *n);
  * the failover, or will begin it before their next PING reaches n.
  */
 bool script_kill_is_too_late(const struct model *m, const struct node *n, int64_t now_ms);
-/* Adds the problem for the script that blocks n. Its kind depends on the failover's progress. */
-struct problem *add_script_problem(const struct model *m, const struct node *n, int64_t since_ms,
-				   int64_t now_ms, struct problems *list);
 
 /* --- a master and its replicas --- */
 /* Runs all checks of the group and of its members. */

@@ -4,8 +4,9 @@
 #include <string.h>
 
 static const struct placeholder *const tables[] = {
-    link_placeholders,    client_placeholders, data_placeholders,    group_placeholders,
-    cluster_placeholders, fact_placeholders,   address_placeholders,
+    link_placeholders,
+    server_placeholders,
+    group_placeholders,
 };
 
 static const struct placeholder *find_placeholder(const char *word)

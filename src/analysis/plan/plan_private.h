@@ -1,4 +1,4 @@
-/* Planner internals. Each part adds draft steps, and plan_order.c sorts and merges them. */
+/* Planner internals. Each part adds draft steps, and plan_chain.c sorts and merges them. */
 #ifndef PLAN_PLAN_PRIVATE_H
 #define PLAN_PLAN_PRIVATE_H
 
@@ -75,7 +75,7 @@ struct draft {
 	/* For plan_reasons.c: whether it lacks a reason, and the earlier draft that it repeats. */
 	bool is_dropped;
 	struct draft *twin;
-	/* For plan_order.c: its place when added, the longest path to it, and its step. */
+	/* For plan_chain.c: its place when added, the longest path to it, and its step. */
 	size_t order, depth, step;
 	bool is_visited;
 };
@@ -109,9 +109,6 @@ struct chain {
 };
 
 /* --- plan_chain.c --- */
-/* Like chain_add, but without a check of the failover manager. */
-struct draft *chain_add_unchecked(const struct chain *c, enum plan_form form, const struct node *n,
-				  const struct node *target);
 /* Adds a step that later ones need not wait for, or a hold. */
 struct draft *chain_add(const struct chain *c, enum plan_form form, const struct node *n,
 			const struct node *target);
@@ -140,10 +137,8 @@ typedef bool draft_test(const struct draft *step);
 /* Removes the group's drafts that match, and those that follow them. Returns true if there were any. */
 bool plan_withhold(struct planner *p, uint32_t group_id, draft_test *matches);
 
-/* --- plan_manager.c --- */
-/* Returns the check of the failover manager that must precede that step, or NULL. A group has one. */
-struct draft *manager_check_before(const struct chain *c, enum plan_form form,
-				   const struct node *n);
+/* Sorts the drafts by what they wait for, and folds equal ones. The caller frees the result. */
+struct recovery_plan *plan_order(struct planner *p);
 
 /* --- plan_waits.c: like chain_add, but for a wait, or for the check that replaces it --- */
 struct draft *chain_await(const struct chain *c, enum plan_form form, const struct node *n,
@@ -177,12 +172,11 @@ void plan_require_reasons(struct planner *p);
 /* Removes the drafts with is_dropped. The steps that waited for them no longer do. */
 void plan_remove_dropped(struct planner *p);
 
+/* Removes or delays the steps that add a member. Call it when all others are final. */
+void plan_additions(struct planner *p);
+
 /* --- plan_follow_ups.c --- */
 void plan_follow_ups(struct planner *p);
-
-/* --- plan_order.c --- */
-/* Sorts the drafts by what they wait for, and folds equal ones. The caller frees the result. */
-struct recovery_plan *plan_order(struct planner *p);
 
 /* --- plan_choice.c --- */
 enum standing standing_of(const struct model *m, const struct node *n);
@@ -266,10 +260,6 @@ void plan_replica_count(struct chain c);
 /* Gives the future master a replica. A spare cluster node is offered to one shard at a time. */
 void plan_new_replica(struct chain *c);
 
-/* --- plan_split.c --- */
-/* Adds the steps for each further master that Sentinels name, unless it simply needs a demotion. */
-void plan_split_brain(struct chain c);
-
 /* --- plan_lookalike.c --- */
 /* Asks whether another deployment is part of this one, and withholds steps until then. Call it last. */
 void plan_lookalikes(struct planner *p);
@@ -281,10 +271,6 @@ const struct node *choose_beside_relative(const struct chain *c, const struct no
 void plan_following(struct chain *c);
 /* Withholds or delays the steps that would make a second master, and plans the end of one. */
 void plan_relatives(struct planner *p);
-
-/* --- plan_additions.c --- */
-/* Removes or delays the steps that add a member. Call it when all others are final. */
-void plan_additions(struct planner *p);
 
 /* --- plan_strangers.c --- */
 /* Plans the return of a target of which nothing is known. Returns false for any other server. */

@@ -101,10 +101,6 @@ struct wording {
 bool headline_choose(struct headline_ctx *t, enum headline_sentence_id id);
 /* Returns the failover state of g. It is valid until the next call for another group. */
 const struct failover_state *headline_failover(struct headline_ctx *t, const struct group *g);
-/* Sets t->cause. If the chosen line is only a symptom, reduces it to its consequence. */
-void headline_choose_cause(struct headline_ctx *t);
-/* Writes the effect on clients, and the age of an outage. */
-void headline_write_effect(const struct headline_ctx *t);
 
 /* Sets the advice to the plan's next step, preferably one about the statement's group. */
 void headline_advise_next(const struct headline_ctx *t);
@@ -119,6 +115,9 @@ char *headline_expand(const struct headline_ctx *t, const struct problem *p, con
 void headline_append(const struct headline_ctx *t, char text[static SENTENCE_BYTES],
 		     const struct group *g, const char *clause);
 
+/* Words the statement for lost_group. */
+void headline_word_loss(const struct headline_ctx *t, struct wording *out);
+
 /* --- headline_facts.c --- */
 /* Appends what the dashboard shows in its panes. */
 void headline_add_facts(struct headline_ctx *t);
@@ -128,22 +127,7 @@ void headline_add_no_failover(struct headline_ctx *t, const struct group *g);
 void headline_word_no_failover(struct headline_ctx *t, const struct group *g,
 			       char out[static SENTENCE_BYTES]);
 
-/* --- headline_remark.c --- */
-/* Sets the note to the most important fact or new risk. Returns false if there is none. */
-bool headline_remark(const struct headline_ctx *t);
-
-/* --- headline_loss.c --- */
-/* Sets kept_group, lost_group and the subject, unless something worse leads. */
-void headline_find_missing_data(struct headline_ctx *t);
-/* Returns "DATA LOSS" or "WRITES LOST" if these groups call for it; else NULL. */
-const char *headline_loss_state(const struct headline_ctx *t);
-/* These word the statement for kept_group, and for lost_group. */
-void headline_word_kept(const struct headline_ctx *t, struct wording *out);
-void headline_word_loss(const struct headline_ctx *t, struct wording *out);
-/* Sets the step that ends the display of a loss. */
-void headline_advise_acknowledging(const struct headline_ctx *t);
-
-/* --- headline_progress.c --- */
+/* --- headline_news.c --- */
 /* The only warning is about a server that is catching up. */
 bool headline_progress(struct headline_ctx *t);
 /* The only warning is about servers that are down as planned. */
@@ -155,7 +139,6 @@ const struct node *headline_active_node(const struct headline_ctx *t);
 /* Returns the template for what that server is doing. */
 const char *headline_activity(const struct headline_ctx *t, const struct node *n);
 
-/* --- headline_news.c --- */
 /* Returns the group of the latest failover, if that explains the verdict; else NULL. */
 const struct group *headline_changed_group(const struct headline_ctx *t);
 /* Reports a change of master instead of the pause, the fence and the reconnections that it causes. */
@@ -163,7 +146,7 @@ bool headline_change_running(struct headline_ctx *t);
 /* Clients that left, or a recent failover, outage, restart or resync. */
 bool headline_news(struct headline_ctx *t);
 
-/* --- headline_many_down.c --- */
+/* --- headline_outage.c --- */
 /* The end of an election: some nodes still refuse clients, until gossip reaches them. */
 bool headline_promotion_spreads(struct headline_ctx *t);
 bool headline_cluster_down(struct headline_ctx *t);
@@ -171,14 +154,9 @@ bool headline_cluster_down(struct headline_ctx *t);
 bool headline_many_down(struct headline_ctx *t);
 /* Several servers are down while clients can still write. */
 bool headline_several_down(struct headline_ctx *t);
-/* Several masters are down or silent. */
-bool headline_masters_down(struct headline_ctx *t);
 
-/* --- headline_outage.c --- */
 /* The leading problem is a master that does not respond. Always returns true. */
 bool headline_master_down(struct headline_ctx *t);
-/* Sets {left} to the time until the automatic failover of g, if that is known. */
-void headline_set_countdown(struct headline_ctx *t, const struct group *g);
 /* The master is up, but the Sentinels could not replace it. */
 bool headline_no_failover(struct headline_ctx *t);
 /* True if the obstacle only describes the replica whose failing resync is the leading problem. */

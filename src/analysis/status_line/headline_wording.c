@@ -1,8 +1,13 @@
 /* Writes the status word, the effect on clients, the statement in three lengths, and the note. */
-#include "analysis/status_line/headline_private.h"
+#include <string.h>
 
+#include "analysis/facts/server_facts.h"
 #include "analysis/reach/cause_text.h"
+#include "analysis/replication/data_loss.h"
 #include "analysis/replication/redundancy.h"
+#include "analysis/status_line/headline_private.h"
+#include "base/clock.h"
+#include "model/lost_writes/lost_writes.h"
 
 char *headline_expand(const struct headline_ctx *t, const struct problem *p, const char *template,
 		      char out[static SENTENCE_BYTES])
@@ -30,6 +35,279 @@ static void complete_forms(struct wording *w)
 		PUT(w->brief, "%s", w->text);
 	if (!w->least[0])
 		PUT(w->least, "%s", w->brief);
+}
+
+/* --- the effect on clients, which every headline begins with ---------------------------------- */
+
+static const char *const impacts[] = {
+    [IMPACT_UNOBSERVED] = "",
+    [IMPACT_UNKNOWN] = "write status unknown",
+    [IMPACT_NONE] = "clients can write",
+    [IMPACT_ACCEPTED] = "servers accept writes",
+    [IMPACT_SLOW] = "clients wait",
+    [IMPACT_ERRORS] = "requests may fail",
+    [IMPACT_AT_RISK] = "writes are at risk",
+    [IMPACT_MAY_WAIT] = "writes may wait",
+    [IMPACT_MAY_FAIL] = "writes may fail",
+    [IMPACT_WAIT] = "writes wait",
+    [IMPACT_NO_CONNECTIONS] = "new connections fail",
+    [IMPACT_FAIL] = "writes fail",
+};
+
+static const char *const extents[] = {
+    [EXTENT_ALL] = "",
+    [EXTENT_SOME] = "some ",
+    [EXTENT_SOME_OR_ALL] = "some or all ",
+};
+
+/* Writes the effect on clients, and the age of an outage. */
+static void headline_write_effect(const struct headline_ctx *t)
+{
+	const struct writes_state *writes = &t->writes;
+	const struct problem outage = {.since_ms = t->h->since_ms};
+	bool has_extent = writes->impact == IMPACT_WAIT || writes->impact == IMPACT_FAIL;
+
+	/* The nodes that redoubt reaches refuse all keys; only the other side is unknown. */
+	if (writes->is_partial_view && writes->basis == BASIS_CLUSTER_DOWN)
+		PUT(t->h->effect, "writes fail here");
+	else
+		PUT(t->h->effect, "%s%s", has_extent ? extents[writes->extent] : "",
+		    impacts[writes->impact]);
+	/* Other statements have their own age. */
+	if (!t->line.is_outage)
+		return;
+	if (!writes->is_older)
+		ADD(t->h->effect, "%s", EXPAND(t, &outage, "[ ({duration})]"));
+	else if (t->now_ms - outage.since_ms >= 1000)
+		ADD(t->h->effect, "%s", EXPAND(t, &outage, "[ (at least {duration})]"));
+}
+
+/* --- the remark ------------------------------------------------------------------------------- */
+
+/*
+ * Chooses what the status line's second row says while nothing is wrong.
+ *
+ * It prefers a current fact other than evictions, then a warning of the doctor that is news
+ * (headline_risk), then evictions, undated counters and settings.
+ */
+
+#define BRIEF_COLUMNS 54 /* what a row of 80 columns leaves beside the key */
+
+static void remark_on_fact(const struct headline_ctx *t, const struct server_fact *f)
+{
+	server_fact_sentence(&t->format, f, t->h->note);
+	t->h->note_brief[0] = '\0';
+	t->h->note_screen = HEADLINE_LOAD;
+	t->h->note_group_id = f->node->group_id;
+}
+
+static void remark_on_risk(const struct headline_ctx *t, const struct headline_risk *f)
+{
+	struct headline *h = t->h;
+	bool names_subject = f->is_of_node || (f->is_of_group && t->d->group_count > 1);
+	char text[SENTENCE_BYTES];
+
+	PUT(text, "%s%s%s", names_subject ? f->subject : "", names_subject ? ": " : "", f->text);
+	PUT(h->note, "%s", SHORTEN(t, text));
+	size_t clause = text_clause(h->note, BRIEF_COLUMNS);
+	size_t subject = names_subject ? strlen(SHORTEN(t, f->subject)) : 0;
+
+	if (clause > subject)
+		PUT(h->note_brief, "%.*s", (int)clause, h->note);
+	else
+		PUT(h->note_brief, "the Doctor warns of %s", f->id);
+	h->note_screen = HEADLINE_DOCTOR;
+}
+
+/* Sets the note to the most important fact or new risk. Returns false if there is none.
+ * A cache that evicts all day must not hide a new risk. */
+static bool headline_remark(const struct headline_ctx *t)
+{
+	struct server_fact fact;
+	bool has_fact = server_fact_leading(t->m, t->d, t->now_ms, &fact);
+
+	if (t->risk && !(has_fact && server_fact_is_urgent(&fact)))
+		remark_on_risk(t, t->risk);
+	else if (has_fact)
+		remark_on_fact(t, &fact);
+	return t->risk || has_fact;
+}
+
+/* --- missing data, which is stated until the operator has dealt with it ----------------------- */
+
+/* True if the chosen line matters more than the data that is missing. */
+static bool has_worse_matter(const struct headline_ctx *t, enum missing_data missing)
+{
+	const struct problem *lead = &t->verdict->lead;
+
+	if (t->h->health == HEALTH_CRITICAL || t->line.topic == HEADLINE_CHANGE)
+		return true;
+	if (!t->has_panes || lead->is_progress)
+		return false;
+	/* A master that has fallen silent may be the start of an outage. */
+	if (t->writes.impact >= IMPACT_MAY_WAIT)
+		return true;
+	/* A warning about some clients can last for days, so it must not hide a loss. */
+	return missing == MISSING_KEPT && problem_row(lead->kind)->affects_clients;
+}
+
+/* True if the chosen line says only that the group with the kept writes has a master. */
+static bool line_yields_to_kept_writes(const struct headline_ctx *t)
+{
+	if (t->line.topic != HEADLINE_HEALTHY || t->line.names_old_master)
+		return false;
+	return !t->change || t->g == t->kept_group;
+}
+
+/* The status line has one statement, which must explain its status word. */
+static enum headline_subject subject_with_panes(const struct headline_ctx *t)
+{
+	if (t->lost_group)
+		return SUBJECT_LOSS;
+	if (!t->kept_group)
+		return SUBJECT_LINE;
+	bool is_only_warning = t->verdict->health == HEALTH_OK;
+
+	if (is_only_warning || lost_writes_some_gone(&t->kept->facts) ||
+	    line_yields_to_kept_writes(t))
+		return SUBJECT_KEPT_WRITES;
+	return SUBJECT_LINE;
+}
+
+/* Other outputs list missing data after the line, so they drop only a line that says nothing. */
+static enum headline_subject subject_without_panes(const struct headline_ctx *t)
+{
+	if (t->kept_group)
+		return line_yields_to_kept_writes(t) ? SUBJECT_KEPT_WRITES : SUBJECT_LINE;
+	if (t->lost_group && t->h->health == HEALTH_OK && !t->change)
+		return SUBJECT_LOSS;
+	return SUBJECT_LINE;
+}
+
+/* Sets kept_group, lost_group and the subject, unless something worse leads. */
+static void headline_find_missing_data(struct headline_ctx *t)
+{
+	if (t->is_alert || t->h->health == HEALTH_UNKNOWN)
+		return;
+	const struct group *worst = deployment_missing_data(t->d);
+
+	if (!worst || has_worse_matter(t, group_data_state(worst).missing))
+		return;
+	/* Only the screen shows a loss after its alert has ended. */
+	if (t->is_for_screen && group_data_state(worst).missing == MISSING_DATA)
+		t->lost_group = worst;
+	t->kept_group = deployment_kept_writes(t->d);
+	if (t->kept_group)
+		t->kept = group_data_state(t->kept_group).kept;
+	t->subject = t->has_panes ? subject_with_panes(t) : subject_without_panes(t);
+}
+
+/* Returns "DATA LOSS" or "WRITES LOST" if these groups call for it; else NULL. */
+static const char *headline_loss_state(const struct headline_ctx *t)
+{
+	if (t->lost_group)
+		return "DATA LOSS";
+	if (t->kept_group && lost_writes_some_gone(&t->kept->facts))
+		return "WRITES LOST";
+	return NULL;
+}
+
+/* Appends " since 12:28": the time of the promotion if known, else of the first missing write. */
+static void add_promotion_time(const struct headline_ctx *t, char out[static SENTENCE_BYTES])
+{
+	const struct failover_record *f = failover_latest(t->m, t->kept_group);
+	int64_t since_ms = t->kept->facts.since_ms;
+	char at[CLOCK_ISO_BYTES];
+
+	if (f && f->step_ms[STEP_ROLE_MASTER] != 0)
+		since_ms = f->step_ms[STEP_ROLE_MASTER];
+	if (since_ms == 0)
+		return;
+	clock_format_dated(model_wall_ms(t->m, since_ms), model_wall_ms(t->m, t->now_ms), at);
+	text_append(out, SENTENCE_BYTES, " since %.*s", (int)(strlen(at) - strlen(":ss")), at);
+}
+
+static void word_writes(const struct headline_ctx *t, const char *old_master,
+			char out[static LOST_WRITES_TEXT_BYTES])
+{
+	(t->is_for_screen ? lost_writes_screen_text : lost_writes_text)(&t->kept->facts, old_master,
+									out);
+}
+
+/* Words writes that the last failover does not explain, such as those of a second master. */
+static void word_stray_writes(const struct headline_ctx *t, const char *master, const char *stray,
+			      struct wording *out)
+{
+	char writes[LOST_WRITES_TEXT_BYTES];
+
+	word_writes(t, stray, writes);
+	PUT(out->text, "%s is master; %s", master, writes);
+	if (lost_writes_some_gone(&t->kept->facts)) {
+		PUT(out->brief, "%s", writes);
+		PUT(out->least, "writes were lost");
+		return;
+	}
+	PUT(out->brief, "master %s lacks writes of %s", master, stray);
+	PUT(out->least, "the master lacks writes");
+}
+
+static void headline_word_kept(const struct headline_ctx *t, struct wording *out)
+{
+	const struct kept_facts *facts = &t->kept->facts;
+	const struct problem about = {.deployment_id = t->d->id, .group_id = t->kept_group->id};
+	const char *master = EXPAND(t, &about, "{master}");
+	const char *old =
+	    SHORTEN(t, t->kept->old_master[0] ? t->kept->old_master : "its predecessor");
+	char writes[LOST_WRITES_TEXT_BYTES];
+
+	if (facts->old_master_id != 0 &&
+	    model_node_resolve(t->m, facts->old_master_id) == t->kept_group->master_id) {
+		/* After a failback, the writes are the master's own. */
+		word_stray_writes(t, master,
+				  lost_writes_some_gone(facts) ? old : "an earlier failover", out);
+		return;
+	}
+	if (!group_master_state(t->m, t->kept_group).promotion) {
+		word_stray_writes(t, master, old, out);
+		return;
+	}
+	word_writes(t, "the old one", writes);
+	PUT(out->text, "%s is master", master);
+	add_promotion_time(t, out->text);
+	ADD(out->text, "; %s", writes);
+
+	if (lost_writes_some_gone(facts)) {
+		lost_writes_text(facts, old, writes);
+		PUT(out->brief, "%s", writes);
+		PUT(out->least, "a failover lost writes");
+		return;
+	}
+	PUT(out->brief, "new master %s lacks writes of %s", master, old);
+	PUT(out->least, "the new master lacks writes");
+}
+
+void headline_word_loss(const struct headline_ctx *t, struct wording *out)
+{
+	const struct group *g = t->lost_group;
+	const char *name = SHORTEN(t, g->name);
+	char verdict[SENTENCE_BYTES], age[UNITS_BYTES];
+
+	units_age(t->now_ms - g->loss.record.at_ms, age);
+	data_loss_verdict(t->m, g, verdict);
+	PUT(out->text, "%s, %s ago: %s", name, age, verdict);
+	PUT(out->brief, "%s lost data %s ago", name, age);
+}
+
+/* Sets the step that ends the display of a loss. */
+static void headline_advise_acknowledging(const struct headline_ctx *t)
+{
+	const struct group *g = t->lost_group;
+	const char *backup = SHORTEN(t, g->loss.record.backup);
+
+	if (backup[0])
+		PUT(t->h->todo, "recover the keys in the backup of %s, then type :ack", backup);
+	else
+		PUT(t->h->todo, "check which data %s lacks, then type :ack", SHORTEN(t, g->name));
 }
 
 /* --- the statement ---------------------------------------------------------------------------- */
