@@ -17,8 +17,6 @@ libviews_a_SOURCES = \
 libviews_a_SOURCES += \
 	views/agreement/agreement.c \
 	views/agreement/agreement_cluster_nodes.c \
-	views/agreement/agreement_draw.c \
-	views/agreement/agreement_lines.c \
 	views/agreement/agreement_private.h \
 	views/agreement/agreement_table.c \
 	views/agreement/agreement_verdicts.c
@@ -27,7 +25,6 @@ libviews_a_SOURCES += \
 	views/dashboard/dashboard.c \
 	views/dashboard/last_failover.c \
 	views/dashboard/trends.c views/dashboard/trends.h \
-	views/dashboard/trends_axis.c views/dashboard/trends_axis.h \
 	views/dashboard/vitals.c views/dashboard/vitals.h
 
 libviews_a_SOURCES += \
@@ -67,12 +64,10 @@ libviews_a_SOURCES += \
 	views/load/load_causes.c \
 	views/load/load_clients.c \
 	views/load/load_commands.c \
-	views/load/load_format.c \
-	views/load/load_lines.c \
+	views/load/load_parts.c \
 	views/load/load_masters.c \
 	views/load/load_private.h \
 	views/load/load_slow_log.c \
-	views/load/load_table.c \
 	views/load/load_thread.c
 
 libviews_a_SOURCES += \
@@ -87,41 +82,32 @@ libviews_a_SOURCES += \
 libviews_a_SOURCES += \
 	views/nodes/nodes.c \
 	views/nodes/node_cells.c views/nodes/nodes_columns.h \
-	views/nodes/nodes_folds.c \
-	views/nodes/node_cells.h views/nodes/nodes_folds.h
+	views/nodes/node_cells.h
 
 libviews_a_SOURCES += \
 	views/problems/incident.c views/problems/incident_private.h \
 	views/problems/problems.c \
 	views/replication/replication.c \
-	views/replication/replication_draw.c \
 	views/replication/replication_private.h \
-	views/replication/replication_graphs.c \
-	views/replication/replication_words.c
+	views/replication/replication_graphs.c
 
 libviews_a_SOURCES += \
 	views/graph_marks.c views/graph_marks.h views/graph_span.h \
 	views/series_graph.c views/series_graph.h \
 	views/slots/slots.c \
-	views/slots/slots_cursor.c \
 	views/slots/slots_draw.c \
 	views/slots/slots_find.c \
-	views/slots/slots_heat.c \
 	views/slots/slots_map.c \
-	views/slots/slots_private.h \
-	views/slots/slots_table.c
+	views/slots/slots_private.h
 
 libviews_a_SOURCES += \
-	views/topology/map.c views/topology/map.h \
-	views/topology/map_draw.c \
+	views/topology/map.c \
 	views/topology/master_marks.c views/topology/master_marks.h \
 	views/topology/master_row.c \
 	views/topology/replica_rows.c \
 	views/topology/server_table.h \
 	views/topology/table_columns.c \
 	views/topology/table_order.c \
-	views/topology/table_words.c \
 	views/topology/topology.c views/topology/topology.h \
 	views/topology/topology_draw.c \
-	views/topology/topology_rows.c \
-	views/topology/topology_tree.c
+	views/topology/topology_rows.c

@@ -67,10 +67,6 @@ struct agree_view {
 	struct agree_table table;
 };
 
-/* agreement_lines.c: makes lines for t->width. */
-void agree_make_lines(struct agree_view *t, const struct view_context *c);
-/* "NO  mymaster ...": verdict of a master that is closed. */
-void agree_fill_heading(struct agree_view *t, const struct view_context *c, struct agree_line *line);
 struct agree_line *agree_line_add(struct agree_view *t, enum agree_kind kind, enum agree_about about,
 				  uint32_t group_id, uint32_t node_id);
 /* A text over as many lines as it takes. glyph -1: none. */
@@ -112,8 +108,5 @@ struct agree_cell {
 	int64_t since_ms;
 	char text[ENDPOINT_TEXT_BYTES];
 };
-
-/* agreement_draw.c */
-void agreement_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
 
 #endif

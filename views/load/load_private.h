@@ -13,7 +13,7 @@
 #define LOAD_TOPICS (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES)
 #define LOAD_FRAME  2 /* rows taken by a pane's frame */
 
-/* --- load_format.c --- */
+/* --- load_parts.c --- */
 /* The formatting functions write into `out`, and return it. */
 char *load_format_percent(double percent,
 			  char out[static UNITS_BYTES]);         /* "62 %" "0.2 %"; negative: "?" */
@@ -29,7 +29,6 @@ struct format_ctx load_format_ctx(const struct view_context *c, struct short_nam
 /* Returns a `struct selection` that refers to the master on the Load screen. */
 struct selection load_selection(const struct view_context *c);
 
-/* --- load_lines.c --- */
 #define LOAD_LINE_BYTES  WITH_ADDRESSES(3, 400)
 #define LOAD_LINE_VALUES 60
 
@@ -66,7 +65,6 @@ void load_lines_fit(const struct load_lines *lines, const struct pane *p);
 /* Draws the lines wrapped, scrolled down by `top` screen rows. */
 void load_lines_draw(const struct load_lines *lines, const struct pane *p, int top);
 
-/* --- load_table.c --- */
 #define LOAD_COLUMNS_MAX 10
 #define LOAD_CELL_BYTES  WITH_ADDRESSES(1, 96)
 

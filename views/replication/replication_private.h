@@ -47,20 +47,6 @@ struct repl_drawing {
 	struct table_column columns[REPL_COLUMNS];
 };
 
-/* --- replication_words.c --- */
-/* Once a row, when it is first drawn. */
-void replication_fill_row(struct repl_row *row, const struct view_context *c);
-/* Without a lag to show, the message takes the place of the numbers in a narrow pane. */
-bool replication_lacks_lag(const struct repl_row *row);
-/* Its message and its outlook in one line. Returns out. */
-const char *replication_row_words(const struct repl_row *row, char *out, size_t size);
-
-/* --- replication_draw.c --- */
-/* What has room in a pane of that size; l may be an empty list, where only that is of interest. */
-void replication_lay_out(struct repl_drawing *d, struct list *l, int height, int width);
-/* False: what rows have to say comes in rows below them. */
-bool replication_has_words(const struct repl_drawing *d);
-
 /* --- replication_graphs.c --- */
 /* The least height for a graph. */
 #define LAG_GRAPHS_LEAST 4

@@ -4,7 +4,312 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "base/units.h"
 #include "views/slots/slots_private.h"
+
+static enum slot_mark slots_mark(const struct slots *s, unsigned slot)
+{
+	const struct owner *o;
+
+	if (s->rank_of[slot] == RANK_NONE)
+		return MARK_UNCOVERED;
+	o = &s->owners[s->rank_of[slot]];
+	if (o->state == SLOT_FAIL)
+		return MARK_FAILED;
+	if (o->state == SLOT_PFAIL)
+		return MARK_SUSPECTED;
+	if (o->silent)
+		return MARK_SILENT;
+	if ((s->open[slot / 8] >> (slot % 8)) & 1)
+		return (s->half[slot / 8] >> (slot % 8)) & 1 ? MARK_HALF_OPEN : MARK_MIGRATING;
+	return o->state == SLOT_REFUSED ? MARK_REFUSED : MARK_SERVED;
+}
+
+/* --- by keys or load: each cell has a bar for its fullest or busiest slot --------------------- */
+
+#define LEVELS 8
+
+const char *const slots_modes[] = {"owner", "keys", "load", NULL};
+
+bool slots_by(struct view *v, const char *mode)
+{
+	struct slots *s = (struct slots *)(void *)v;
+
+	for (int i = 0; slots_modes[i]; i++) {
+		if (strcmp(slots_modes[i], mode) != 0)
+			continue;
+		s->by = (enum slots_by)i;
+		v->stale = true;
+		return true;
+	}
+	return false;
+}
+
+bool slots_view_counts(const struct view *v)
+{
+	return v->ops == &slots_view &&
+	       ((const struct slots *)(const void *)v)->by != SLOTS_BY_OWNER;
+}
+
+void slots_heat_build(struct slots *s, const struct view_context *c, const struct deployment *d)
+{
+	enum heat_figure figure = s->by == SLOTS_BY_LOAD ? HEAT_LOAD : HEAT_KEYS;
+
+	s->heat_max = 0;
+	s->heat_known = 0;
+	if (s->by == SLOTS_BY_OWNER)
+		return;
+	s->heat_why = slot_heat_status(c->model, d, figure);
+	if (s->heat_why != SLOT_HEAT_KNOWN)
+		return;
+	for (unsigned i = 0; i < SLOT_COUNT; i++) {
+		s->heat[i] = slot_heat_figure(d->cluster->heat, figure, i, model_now_ms(c->model));
+		s->heat_known += s->heat[i] != FACT_UNKNOWN;
+		if (s->heat[i] <= s->heat_max)
+			continue;
+		s->heat_max = s->heat[i];
+		s->heat_top = i;
+	}
+}
+
+static bool slots_heat_is_shown(const struct slots *s)
+{
+	return s->by != SLOTS_BY_OWNER && s->heat_why == SLOT_HEAT_KNOWN;
+}
+
+const char *slots_title(const struct slots *s)
+{
+	static const char *const titles[SLOTS_MODES] = {"", "by keys", "by load"};
+
+	return slots_heat_is_shown(s) || s->heat_why == SLOT_HEAT_PENDING ? titles[s->by] : "";
+}
+
+static int level_of(const struct slots *s, int64_t value, int rows)
+{
+	return 1 + (int)((double)value / (double)s->heat_max * LEVELS * rows - .0001);
+}
+
+static void put_level(const struct pane *p, int y, enum style_role role, int level)
+{
+	static const char *const bars[] = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
+	char digit[2] = {(char)('0' + level), '\0'};
+
+	pane_text(p, y, 0, 1, role, !screen_is_ascii(p->screen) ? bars[level - 1] : digit);
+}
+
+/* Draws one cell of the slot map: a bar for the keys or the load of the slots from `first` to `end`
+ * - 1. Draws nothing if none of those slots has a known value. */
+static void slots_heat_cell(const struct slots *s, const struct pane *p, unsigned first,
+			    unsigned end, enum style_role role)
+{
+	int64_t max = FACT_UNKNOWN;
+	int y = p->height - 1;
+
+	for (unsigned i = first; i < end; i++)
+		if (s->heat[i] > max)
+			max = s->heat[i];
+	if (max == 0)
+		pane_glyph(p, y, 0, STYLE_DIM, GLYPH_MARK);
+	for (int left = max > 0 ? level_of(s, max, p->height) : 0; left > 0; left -= LEVELS)
+		put_level(p, y--, role, left < LEVELS ? left : LEVELS);
+}
+
+/* --- the legend ------------------------------------------------------------------------------ */
+
+static const char *value_text(const struct slots *s, int64_t value, char out[UNITS_BYTES])
+{
+	if (s->by == SLOTS_BY_LOAD)
+		/* "%.2g" would print 100 as 1e+02. */
+		snprintf(out, UNITS_BYTES, value < 100000 ? "%.2g %%" : "%.0f %%",
+			 (double)value / 10000.);
+	else
+		units_count(value, out);
+	return out;
+}
+
+static const char *unit_of(const struct slots *s, int64_t value)
+{
+	return s->by == SLOTS_BY_LOAD ? " of a core" : value == 1 ? " key" : " keys";
+}
+
+/* Formats the keys or the load of a range. False if they are not shown, or not all known. */
+static bool slots_heat_sum(const struct slots *s, struct slot_range range, char *out, size_t size)
+{
+	char value[UNITS_BYTES];
+	int64_t sum = 0;
+
+	if (!slots_heat_is_shown(s))
+		return false;
+	for (unsigned i = range.first; i <= range.last; i++) {
+		if (s->heat[i] < 0 || s->heat[i] > INT64_MAX - sum)
+			return false;
+		sum += s->heat[i];
+	}
+	text_format(out, size, "%s%s", value_text(s, sum, value), unit_of(s, sum));
+	return true;
+}
+
+static const char *owner_text(const struct slots *s, unsigned slot, char out[static NAME_BYTES])
+{
+	uint16_t r = s->rank_of[slot];
+	char name[ENDPOINT_TEXT_BYTES];
+
+	out[0] = '\0';
+	if (r == RANK_NONE)
+		return out;
+	slots_owner_name(&s->owners[r], name);
+	short_names_apply(&s->names, name, sizeof(name));
+	text_format(out, NAME_BYTES, " (%s)", name);
+	return out;
+}
+
+static const char *why_no_bars(const struct slots *s)
+{
+	if (s->heat_why == SLOT_HEAT_FORBIDDEN)
+		return "keys and load per slot: our user needs +cluster|slot-stats";
+	if (s->heat_why == SLOT_HEAT_OFF)
+		return "load per slot: cluster-slot-stats-enabled is off";
+	if (s->heat_why == SLOT_HEAT_UNSUPPORTED)
+		return "keys and load per slot: needs Valkey 8 or Redis 8.2";
+	if (s->heat_known + s->uncovered < SLOT_COUNT)
+		return s->by == SLOTS_BY_LOAD ? "measuring, takes about 20 s" : "counting";
+	return s->by == SLOTS_BY_LOAD ? "no slot has any load" : "no slot has a key";
+}
+
+size_t slots_heat_legend(const struct slots *s, const struct pane *p,
+			 char out[][SLOTS_LEGEND_BYTES])
+{
+	char value[UNITS_BYTES];
+	char owner[NAME_BYTES];
+	size_t count = 1;
+	bool bars = !screen_is_ascii(p->screen);
+
+	if (s->heat_why != SLOT_HEAT_KNOWN || s->heat_max == 0) {
+		snprintf(out[0], SLOTS_LEGEND_BYTES, "%s", why_no_bars(s));
+		return 1;
+	}
+	text_format(out[0], SLOTS_LEGEND_BYTES, "%s slot %u%s: %s%s",
+		    bars ? "█" : "8 =", s->heat_top, owner_text(s, s->heat_top, owner),
+		    value_text(s, s->heat_max, value), unit_of(s, s->heat_max));
+	snprintf(out[count++], SLOTS_LEGEND_BYTES, "%s none", glyph_text(p->screen, GLYPH_MARK));
+	return count;
+}
+
+/* --- the cursor: it follows the selected row, and selects the row of its slots ---------------- */
+
+/* Returns the slots around `slot` that have the same owner and state. */
+static struct slot_range slots_range_at(const struct slots *s, unsigned slot)
+{
+	enum slot_mark mark = slots_mark(s, slot);
+	uint16_t rank = s->rank_of[slot];
+	unsigned first = slot, end = slot + 1;
+
+	while (first > 0 && s->rank_of[first - 1] == rank && slots_mark(s, first - 1) == mark)
+		first--;
+	while (end < SLOT_COUNT && s->rank_of[end] == rank && slots_mark(s, end) == mark)
+		end++;
+	return (struct slot_range){.first = (uint16_t)first, .last = (uint16_t)(end - 1)};
+}
+
+/* Returns the range around the cursor. In the keys and load modes it is limited to one cell. */
+static struct slot_range slots_cursor_range(const struct slots *s)
+{
+	struct slot_range range = slots_range_at(s, s->cursor);
+	unsigned first;
+
+	if (!slots_heat_is_shown(s) || s->cell_slots == 0)
+		return range;
+	first = s->cursor / s->cell_slots * s->cell_slots;
+	if (first > range.first)
+		range.first = (uint16_t)first;
+	if (first + s->cell_slots <= range.last)
+		range.last = (uint16_t)(first + s->cell_slots - 1);
+	return range;
+}
+
+void slots_cursor_set(struct slots *s, unsigned slot)
+{
+	unsigned first = slots_range_at(s, slot).first;
+
+	for (size_t i = 0; i < s->row_count; i++) {
+		const struct legend_row *row = &s->rows[i];
+
+		if (row->kind == LEGEND_OWNER ? row->rank != s->rank_of[slot] : row->slot != first)
+			continue;
+		list_select_id(&s->view.list, row->id);
+		break;
+	}
+	s->cursor = slot;
+	s->cursor_row = s->view.list.selected_id;
+}
+
+void slots_cursor_follow(struct slots *s)
+{
+	const struct list *l = &s->view.list;
+	const struct legend_row *row;
+	uint16_t rank = s->rank_of[s->cursor];
+
+	if (l->selected >= s->row_count)
+		return;
+	row = &s->rows[l->selected];
+	if (row->id != s->cursor_row ||
+	    (row->kind == LEGEND_OWNER && rank != RANK_NONE && rank != row->rank))
+		s->cursor = row->slot;
+	s->cursor_row = row->id;
+}
+
+void slots_cursor_move(struct slots *s, bool forward)
+{
+	struct slot_range range;
+
+	slots_cursor_follow(s);
+	range = slots_cursor_range(s);
+	slots_cursor_set(s,
+			 (forward ? range.last + 1u : range.first + SLOT_COUNT - 1u) % SLOT_COUNT);
+}
+
+static void draw_load(const struct owner *o, const struct pane *p, int x)
+{
+	char value[UNITS_BYTES], text[UNITS_BYTES + 16];
+
+	if (o->ops == FACT_UNKNOWN)
+		return;
+	text_format(text, sizeof(text), "shard: %s ops/s", units_count(units_calm(o->ops), value));
+	if (slots_append_text(p, x, STYLE_TEXT, text) == x)
+		return;
+	x += 2 + text_width(text);
+	text_format(text, sizeof(text), "%s key%s", units_count(units_calm(o->keys), value),
+		    o->keys == 1 ? "" : "s");
+	x = slots_append_text(p, x, STYLE_TEXT, text);
+	slots_append_text(p, x, STYLE_TEXT, units_bytes(o->memory_bytes, value));
+}
+
+void slots_cursor_draw(const struct slots *s, const struct pane *p)
+{
+	struct slot_range range = slots_cursor_range(s);
+	enum slot_mark mark = slots_mark(s, s->cursor);
+	int x = pane_glyph(p, 0, 0, STYLE_STRONG, GLYPH_CURSOR) + 1;
+	char text[SENTENCE_BYTES];
+	const struct owner *o;
+
+	if (range.first == range.last)
+		x = pane_textf(p, 0, x, -1, STYLE_STRONG, "slot %u", range.first);
+	else
+		x = pane_textf(p, 0, x, -1, STYLE_STRONG, "slots %u-%u", range.first, range.last);
+	if (mark != MARK_SERVED)
+		x = slots_append_text(p, x, slot_symbols[mark].role, slot_symbols[mark].name);
+	if (mark == MARK_UNCOVERED)
+		return;
+	o = &s->owners[s->rank_of[s->cursor]];
+	text_format(text, sizeof(text), "%c %s", owner_letter(o->letter), o->addr);
+	short_names_apply(&s->names, text, sizeof(text));
+	x = slots_append_text(p, x, STYLE_TEXT, owner_has_letter(o->letter) ? text : text + 2);
+	if (slots_heat_sum(s, range, text, sizeof(text)))
+		x = slots_append_text(p, x, STYLE_STRONG, text);
+	draw_load(o, p, x);
+}
+
+/* --- the map ---------------------------------------------------------------------------------- */
 
 #define CELLS_PER_RANGE 6
 #define HEAT_CELLS      128
@@ -40,24 +345,6 @@ struct lane {
 	bool has_axis;
 	const struct slot_range *cursor; /* or NULL */
 };
-
-enum slot_mark slots_mark(const struct slots *s, unsigned slot)
-{
-	const struct owner *o;
-
-	if (s->rank_of[slot] == RANK_NONE)
-		return MARK_UNCOVERED;
-	o = &s->owners[s->rank_of[slot]];
-	if (o->state == SLOT_FAIL)
-		return MARK_FAILED;
-	if (o->state == SLOT_PFAIL)
-		return MARK_SUSPECTED;
-	if (o->silent)
-		return MARK_SILENT;
-	if ((s->open[slot / 8] >> (slot % 8)) & 1)
-		return (s->half[slot / 8] >> (slot % 8)) & 1 ? MARK_HALF_OPEN : MARK_MIGRATING;
-	return o->state == SLOT_REFUSED ? MARK_REFUSED : MARK_SERVED;
-}
 
 int slots_mark_draw(const struct pane *p, int y, int x, enum slot_mark mark)
 {

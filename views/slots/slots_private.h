@@ -123,18 +123,12 @@ void slots_found_draw(struct slots *s, const struct view_context *c, const struc
 
 /* slots_map.c */
 extern const struct slot_symbol slot_symbols[MARK_COUNT];
-enum slot_mark slots_mark(const struct slots *s, unsigned slot);
 int slots_mark_draw(const struct pane *p, int y, int x, enum slot_mark mark);
 /* Returns how many lanes of that width show the ranges in enough detail. */
 int slots_map_lanes(const struct slots *s, int width);
 /* Fills the pane. Returns a bit for each enum slot_mark on the map. */
 unsigned slots_map_draw(struct slots *s, const struct pane *p, bool with_cursor);
 
-/* slots_cursor.c */
-/* Returns the slots around `slot` that have the same owner and state. */
-struct slot_range slots_range_at(const struct slots *s, unsigned slot);
-/* Returns the range around the cursor. In the keys and load modes it is limited to one cell. */
-struct slot_range slots_cursor_range(const struct slots *s);
 void slots_cursor_set(struct slots *s, unsigned slot);
 /* Moves the cursor to the selected row's slots, unless it is there already. */
 void slots_cursor_follow(struct slots *s);
@@ -142,37 +136,21 @@ void slots_cursor_move(struct slots *s, bool forward);
 /* Draws one line with the cursor's range, state, owner and load. */
 void slots_cursor_draw(const struct slots *s, const struct pane *p);
 
-/* slots_table.c */
-/* Draws a row of uncovered or migrating slots. */
-void slots_problem_row_draw(const struct short_names *names, const struct legend_row *row,
-			    const struct pane *p);
-void slots_table_draw(struct slots *s, const struct view_context *c, const struct pane *p,
-		      bool focused);
-
-/* slots_draw.c */
-enum health slots_owner_health(const struct owner *o);
-const char *slots_owner_state_text(const struct owner *o); /* "ok", "FAILED", ... */
-/* Appends text to the line that ends at column x, if all of it fits. Returns the new end. */
-int slots_append_text(const struct pane *p, int x, enum style_role role, const char *text);
-void slots_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
-
-/* slots_heat.c */
 extern const char *const slots_modes[];
 bool slots_by(struct view *v, const char *mode);
 void slots_heat_build(struct slots *s, const struct view_context *c, const struct deployment *d);
-bool slots_heat_is_shown(const struct slots *s);
 const char *slots_title(const struct slots *s); /* the map's mode, such as "by keys" */
-/* Draws one cell of the slot map: a bar for the keys or the load of the slots from `first` to `end`
- * - 1. Draws nothing if none of those slots has a known value. */
-void slots_heat_cell(const struct slots *s, const struct pane *p, unsigned first, unsigned end,
-		     enum style_role role);
-/* Formats the keys or the load of a range. False if they are not shown, or not all known. */
-bool slots_heat_sum(const struct slots *s, struct slot_range range, char *out, size_t size);
 #define SLOTS_LEGEND_MAX   3
 #define SLOTS_LEGEND_BYTES WITH_ADDRESSES(1, 80)
 /* Formats the legend of the slot map's bars, or the reason why there are no bars. Writes separate
  * pieces of text, the most important first, and returns their number. */
 size_t slots_heat_legend(const struct slots *s, const struct pane *p,
 			 char out[][SLOTS_LEGEND_BYTES]);
+
+/* slots_draw.c */
+enum health slots_owner_health(const struct owner *o);
+/* Appends text to the line that ends at column x, if all of it fits. Returns the new end. */
+int slots_append_text(const struct pane *p, int x, enum style_role role, const char *text);
+void slots_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
 
 #endif

@@ -63,8 +63,6 @@ struct pane server_table_rates(const struct server_table *s, const struct pane *
 void server_table_draw_figures(const struct server_table *s, const struct view_context *c,
 			       const struct topo_row *row, const struct pane *p);
 
-/* --- table_words.c --- */
-
 /* Draws the words of a server or a master, as far as no row below has them. */
 void table_words_draw(const struct topo_row *row, const struct pane *room);
 /* True if a master's row would show no clause of its fault in that room, and has no row below. */

@@ -158,19 +158,15 @@ size_t topology_steady_rows(const struct view_context *c, enum topo_form form);
 /* The fewest rows that show each server in a table of that width, even after a host has failed. */
 size_t topology_least_rows(const struct view_context *c, int width);
 
-/* replica_rows.c */
-size_t replica_rows_wanted(const struct topology *t, const struct view_context *c);
-void replica_rows_add(struct topology *t, const struct view_context *c, size_t room);
-
-/* topology_tree.c: rows in the order of who follows whom. */
 struct topo_row *topology_row_add(struct topology *t, uint64_t id, enum row_kind kind);
 void topology_row_add_node(struct topology *t, const struct model *m, const struct node *n, uint32_t group_id,
 			   unsigned depth, bool last, uint16_t lines);
 /* The tree, and then an old master that a failover has left behind. worst_first: of those that follow the same node. */
 void topology_members_add(struct topology *t, const struct view_context *c, const struct group *g, bool worst_first);
-void topology_index_sort(struct index_entry *index, size_t count);
-/* NONE when it is not there. */
-uint32_t topology_index_find(const struct index_entry *index, size_t count, uint32_t id);
+
+/* replica_rows.c */
+size_t replica_rows_wanted(const struct topology *t, const struct view_context *c);
+void replica_rows_add(struct topology *t, const struct view_context *c, size_t room);
 
 /* topology_rows.c: what a row says; each is filled once between two rebuilds. */
 void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c);
