@@ -39,7 +39,6 @@ libviews_a_SOURCES += \
 
 libviews_a_SOURCES += \
 	views/failovers/failovers.c \
-	views/failovers/failovers_draw.c \
 	views/failovers/failovers_lines.c \
 	views/failovers/failovers_private.h \
 	views/failovers/failovers_text.c views/failovers/failovers_text.h
@@ -48,7 +47,6 @@ libviews_a_SOURCES += \
 	views/fleet/fleet.c
 
 libviews_a_SOURCES += \
-	views/frame/alert.c \
 	views/frame/status_rows.c views/frame/status_rows.h \
 	views/frame/footer.c \
 	views/frame/header.c \
@@ -74,8 +72,6 @@ libviews_a_SOURCES += \
 	views/node/node.c \
 	views/node/node_copies.c \
 	views/node/node_facts.c views/node/node_facts.h \
-	views/node/node_others.c \
-	views/node/node_own.c \
 	views/node/node_private.h \
 	views/node/node_summary.c
 

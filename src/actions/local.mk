@@ -10,7 +10,6 @@ libactions_a_SOURCES = \
 	src/actions/action/action_reply.c src/actions/action/action_reply.h \
 	src/actions/action/action_run.c \
 	src/actions/action/action_summary.c \
-	src/actions/action/action_watch.c \
 	src/actions/action/config_files.c src/actions/action/config_files.h \
 	src/actions/action/dry_run.c src/actions/action/dry_run.h \
 	src/actions/action/fitting.c src/actions/action/fitting.h \
@@ -40,8 +39,6 @@ libactions_a_SOURCES += \
 	src/actions/commands/replica_wait.c \
 	src/actions/commands/replicate.c \
 	src/actions/commands/repoint.c \
-	src/actions/commands/repoint_dialog.c src/actions/commands/repoint_step.c \
-	src/actions/commands/repoint_private.h \
 	src/actions/commands/reset.c \
 	src/actions/commands/rewrite.c \
 	src/actions/commands/sentinels.c src/actions/commands/sentinels.h \
@@ -49,14 +46,11 @@ libactions_a_SOURCES += \
 	src/actions/commands/stop_script.c \
 	src/actions/commands/suggest_commands.c \
 	src/actions/commands/targeted.c src/actions/commands/targeted.h \
-	src/actions/commands/unmonitor.c \
-	src/actions/commands/unowned_keys.c \
-	src/actions/commands/unowned_keys.h
+	src/actions/commands/unmonitor.c
 
 libactions_a_SOURCES += \
 	src/actions/membership/accept_replicas.c src/actions/membership/accept_replicas.h \
 	src/actions/membership/newcomer.c src/actions/membership/newcomer.h \
-	src/actions/membership/newcomer_dialog.c \
 	src/actions/membership/newcomer_inspect.c \
 	src/actions/membership/newcomer_private.h \
 	src/actions/membership/newcomer_steps.c
@@ -65,8 +59,6 @@ libactions_a_SOURCES += \
 	src/actions/consent/action_consent.c src/actions/consent/action_consent.h \
 	src/actions/consent/consent.c src/actions/consent/consent.h \
 	src/actions/consent/consent_model.c src/actions/consent/consent_model.h \
-	src/actions/consent/consent_report.c \
-	src/actions/consent/consent_text.c \
 	src/actions/consent/shown.c src/actions/consent/shown.h \
 	src/actions/consent/withdrawal.c src/actions/consent/withdrawal.h \
 	src/actions/copies/action_keeping.c src/actions/copies/action_keeping.h \
@@ -78,8 +70,6 @@ libactions_a_SOURCES += \
 	src/actions/failover/failover_action.h \
 	src/actions/failover/failover_brief.c \
 	src/actions/failover/failover_brief_cluster.c \
-	src/actions/failover/failover_brief_load.c \
-	src/actions/failover/failover_brief_whom.c \
 	src/actions/failover/failover_candidate.c \
 	src/actions/failover/failover_coordinated.c \
 	src/actions/failover/failover_election.c \
@@ -99,10 +89,7 @@ libactions_a_SOURCES += \
 libactions_a_SOURCES += \
 	src/actions/switchover/client_impact.c src/actions/switchover/client_impact.h \
 	src/actions/switchover/cluster_switchover.c src/actions/switchover/cluster_switchover.h \
-	src/actions/switchover/direct_dialog.c \
-	src/actions/switchover/direct_plan.c \
 	src/actions/switchover/direct_switchover.c src/actions/switchover/direct_switchover.h \
-	src/actions/switchover/direct_switchover_private.h \
 	src/actions/switchover/journal.c src/actions/switchover/journal.h \
 	src/actions/switchover/loss_proof.c src/actions/switchover/loss_proof.h \
 	src/actions/switchover/reconnects.c src/actions/switchover/reconnects.h \

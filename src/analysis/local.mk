@@ -45,7 +45,6 @@ libanalysis_a_SOURCES += \
 
 libanalysis_a_SOURCES += \
 	src/analysis/facts/server_facts.c src/analysis/facts/server_facts.h \
-	src/analysis/facts/server_facts_text.c \
 	src/analysis/facts/write_stop.c src/analysis/facts/write_stop.h
 
 libanalysis_a_SOURCES += \
@@ -136,7 +135,6 @@ libanalysis_a_SOURCES += \
 	src/analysis/plan/plan_choice.c \
 	src/analysis/plan/plan_follow_ups.c \
 	src/analysis/plan/plan_forms.h \
-	src/analysis/plan/plan_lookalike.c \
 	src/analysis/plan/plan_relatives.c \
 	src/analysis/copies/kept_files.c src/analysis/copies/kept_files.h \
 	src/analysis/plan/plan_master.c \
@@ -145,7 +143,6 @@ libanalysis_a_SOURCES += \
 	src/analysis/plan/plan_problems.c \
 	src/analysis/plan/plan_promotion.c \
 	src/analysis/plan/plan_reasons.c \
-	src/analysis/plan/plan_strangers.c \
 	src/analysis/plan/plan_text.c \
 	src/analysis/plan/plan_text.h \
 	src/analysis/plan/plan_waits.c \

@@ -156,7 +156,6 @@ libmodel_a_SOURCES += \
 	src/model/replication/catch_up.c src/model/replication/catch_up.h \
 	src/model/replication/foreign_master.c \
 	src/model/replication/full_resync.c src/model/replication/full_resync.h \
-	src/model/replication/full_resync_events.c \
 	src/model/replication/lag_meter.c src/model/replication/lag_meter.h \
 	src/model/replication/lineage.c \
 	src/model/replication/shared_history.c src/model/replication/shared_history.h \

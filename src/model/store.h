@@ -270,7 +270,7 @@ void repeats_note_restart(struct model *m, struct node *n);
 void node_note_action(struct model *m, struct node *n, const struct observation *obs);
 /* Its master lists it, now. */
 void sync_listed(struct node *n, bool online, int64_t now_ms);
-/* Before the new INFO takes the place of the last one (full_resync_events.c). */
+/* Before the new INFO takes the place of the last one (full_resync.c). */
 void sync_note(struct model *m, struct node *n, const struct info_facts *f);
 /* --- who is who (identity.c) --- */
 /* The node at a line's address, or at the host name that it announces. */

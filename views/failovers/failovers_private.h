@@ -75,8 +75,5 @@ struct failovers {
 /* The time line of a record: fills lines, line_count and span_ms (failovers_lines.c). */
 void failovers_fill_lines(struct failovers *f, const struct failover_record *r,
 			  const struct view_context *c);
-enum health failover_row_health(const struct failover_row *row);
-void failovers_draw(struct view *v, const struct view_context *c, const struct pane *p,
-		    bool focused);
 
 #endif

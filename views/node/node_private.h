@@ -64,29 +64,12 @@ void node_facts_filter(struct node_facts *f, struct view *v, const struct view_c
 /* Leaves what a few lines have room for, the worst first (node_summary.c). */
 void node_facts_shorten(struct node_facts *f);
 
-/* --- node_others.c, node_own.c --- */
-void facts_add_others(struct node_facts *f, const struct view_context *c, const struct node *n);
-void facts_add_own(struct node_facts *f, const struct view_context *c, const struct node *n);
 /* node_copies.c */
 void facts_add_copies(struct node_facts *f, const struct view_context *c, const struct node *n);
-/* As the servers write them; returns out, or a literal for none. */
-const char *facts_sentinel_flags(uint32_t flags, char out[FACTS_FLAGS_BYTES]);
-enum style_role facts_sentinel_flags_style(uint32_t flags);
 
 /* --- what the parts say it with: node_facts.c --- */
-/* As facts_add, for a fact that has a rank other than RANK_OTHER. */
-void facts_add_ranked(struct node_facts *f, enum fact_rank rank, const char *label, enum style_role role,
-		      const char *fmt, ...) __attribute__((format(printf, 5, 6)));
-void facts_add_id(struct node_facts *f, const char *label, const char *id);
 enum style_role facts_own_role(const struct node_facts *f); /* of its own word, which may be old */
 /* Beside other panes a figure is rounded as it is there. */
 int64_t facts_rounded(const struct node_facts *f, int64_t value);
-/* "?" for what is not known. All return out, or a literal. */
-const char *facts_bytes(int64_t value, char out[UNITS_BYTES]);
-const char *facts_age(const struct view_context *c, int64_t since_ms, char out[UNITS_BYTES]);
-/* Without the seconds, which would tick on a quiet screen. */
-const char *facts_calm_age(const struct view_context *c, int64_t since_ms, char out[UNITS_BYTES]);
-/* ", 12 s ago", or nothing for what came with the last polls. */
-const char *facts_ago(const struct view_context *c, int64_t at_ms, char out[FACTS_AGO_BYTES]);
 
 #endif

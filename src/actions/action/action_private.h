@@ -14,11 +14,5 @@ void action_brief(struct action *a, const struct model *m, int64_t now_ms);
 /* --- action_recheck.c --- */
 /* Records which processes the master, the candidate and the targets are. */
 void action_bind_nodes(struct action *a, const struct model *m);
-/* Returns the first of them that is another process now, or NULL. */
-const struct action_bound *action_broken_bound(const struct action *a, const struct model *m,
-					       enum comparison how);
-/* Prepares a copy of the action, and compares the two. False: the dialog is blocked, and says why after the prefix. */
-bool action_compare(struct action *a, const struct model *m, const char *prefix,
-		    enum comparison how, int64_t now_ms);
 
 #endif

@@ -4,20 +4,225 @@
  * interruption leaves nothing to restore, and a new :repoint continues from the servers' state.
  */
 #include "actions/action/acl_probe.h"
-#include "actions/commands/repoint_private.h"
-
+#include "actions/action/action.h"
+#include "actions/commands/nodes.h"
 #include "actions/commands/sentinels.h"
 #include "actions/consent/action_consent.h"
+#include "actions/failover/failover.h"
+#include "analysis/copies/copy_text.h"
+#include "analysis/copies/overwrite.h"
+#include "analysis/drift/resync_check.h"
+#include "analysis/health/problem_format.h"
+#include "analysis/replication/obsolete.h"
+#include "analysis/sentinel/repoint_plan.h"
+#include "analysis/state/server_state.h"
 #include "base/hash.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "analysis/health/problem_format.h"
-#include "actions/commands/nodes.h"
 #include "model/phase.h"
+#include "model/replication/stale_replica.h"
+#include "model/sentinel/sides.h"
+#include "model/switchover/unfinished_switchover.h"
+
+enum repoint_step {
+	REPOINT_PROBE,
+	REPOINT_PROMOTE,
+	REPOINT_ANNOUNCE,
+	REPOINT_ATTACH,
+	REPOINT_DISCONNECT, /* disconnects the clients of a demoted master */
+	REPOINT_RESET,      /* a lone Sentinel has listed itself as the sender of the hello */
+	REPOINT_PERSIST,
+	REPOINT_DONE,
+};
+
+struct repoint {
+	struct repoint_plan plan;
+	enum repoint_step step;
+	size_t sent, answered; /* commands of the step */
+	int64_t step_ms;       /* when the step began, or had its last reply */
+	bool demotes;          /* plan.monitored_id has clients that must find the new master */
+	bool is_alone;         /* no Sentinel knows a peer */
+	bool is_changing;      /* a command that changes a server was sent */
+	bool has_refused[REPOINT_SERVERS_MAX];             /* REPLICAOF, by plan.replicas */
+	size_t refusals[REPOINT_DONE];                     /* of each step */
+	char errors[REPOINT_DONE][WITH_ADDRESSES(2, 200)]; /* the first error reply of each step */
+};
+
+/* --- planning for a step of the recovery plan, which has already chosen the master ------------ */
+
+static void refuse(struct repoint_plan *p, enum repoint_obstacle obstacle, const struct node *n)
+{
+	p->obstacle = obstacle;
+	p->obstacle_id = n->id;
+}
+
+static void add_server(const struct model *m, struct repoint_plan *p, const struct node *n)
+{
+	size_t *count = n->is_sentinel ? &p->sentinel_count : &p->replica_count;
+
+	if (!address_is_valid_at(m, model_node(m, p->master_id), n))
+		refuse(p, REPOINT_ADDRESS, n);
+	else if (*count == REPOINT_SERVERS_MAX)
+		refuse(p, REPOINT_TOO_MANY, n);
+	else
+		(n->is_sentinel ? p->sentinels : p->replicas)[(*count)++] = n->id;
+}
+
+/* A second master keeps its data until its own step, and a chain of replicas stays as it is. */
+static void add_member(const struct model *m, const struct node *master, const struct node *n,
+		       struct repoint_plan *p)
+{
+	const struct node *upstream = model_node(m, n->upstream_id);
+	bool is_linked = upstream && server_was_linked(n);
+	bool is_with_monitored = n->id == p->monitored_id || n->upstream_id == p->monitored_id;
+
+	if (is_linked && !node_says_master(master) && !node_answers(upstream) &&
+	    !answer_is_off(upstream))
+		refuse(p, REPOINT_STILL_LINKED, upstream);
+	if (n->also_listed_in != 0)
+		refuse(p, REPOINT_FOREIGN, n);
+	if (n != master && upstream != master && address_is_valid_at(m, master, n) &&
+	    (is_with_monitored || (node_says_replica(n) && !is_linked)))
+		add_server(m, p, n);
+}
+
+static void add_group(const struct model *m, const struct group *g, const struct node *master,
+		      struct repoint_plan *p)
+{
+	p->epoch = repoint_epoch(g);
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (!side_needs_consent(m, g, v))
+			add_server(m, p, model_node(m, v->sentinel_id));
+	FOR_EACH_MEMBER(n, m, g)
+		if (node_answers(n))
+			add_member(m, master, n, p);
+	if (p->sentinel_count == 0 && master->watchers > 0)
+		refuse(p, REPOINT_NO_SENTINEL, master);
+	if (reconcile_sentinels_promote(m, g))
+		refuse(p, REPOINT_FAILOVER_RUNS, master);
+	if (group_has_unfinished_switchover(m, g))
+		refuse(p, REPOINT_UNFINISHED, master);
+}
+
+/* Plans for the step of the recovery plan in `on`, if any; else as repoint_plan_of. */
+static void repoint_plan_for(const struct model *m, const struct group *g,
+			     const struct action_context *on, struct repoint_plan *p)
+{
+	bool attaches = on->step.intent == INTENT_ATTACH;
+	const struct node *n = model_node(m, on->step.node_id);
+	const struct node *master = attaches ? model_node(m, on->step.target_id) : n;
+
+	repoint_plan_of(m, g, p);
+	if (!on->step.intent ||
+	    (on->step.intent == INTENT_STEP && p->obstacle == REPOINT_POSSIBLE &&
+	     p->master_id == on->step.node_id))
+		return;
+	*p = (struct repoint_plan){.obstacle = REPOINT_NOT_NEEDED};
+	if (!g || !n || !master || !node_answers(n) || !node_answers(master))
+		return;
+	if (attaches && !node_says_master(master))
+		return;
+	*p = (struct repoint_plan){.kind = node_says_master(master) ? MISMATCH_PROMOTED
+								    : MISMATCH_FORGOTTEN,
+				   .master_id = master->id,
+				   .monitored_id = attaches ? n->id : g->master_id};
+	if (attaches)
+		add_server(m, p, n);
+	else if (on->step.intent == INTENT_STEP)
+		add_group(m, g, master, p);
+}
+
+/* --- the dialog: the new master, the data at risk, and every command -------------------------- */
+
+#define ADDRESS(n) endpoint_format(&(n)->addr, (char[ENDPOINT_TEXT_BYTES]){0})
+
+static void describe_member(struct sheet *s, const struct node *n, const struct node *master)
+{
+	char remedy[RESYNC_REMEDY_BYTES];
+
+	if (node_answers(n) && resync_check(n, master, OBSTACLE_NONE, remedy))
+		sheet_line_add(s, HEALTH_CRITICAL, "resync", "%s may fail to load the data: %s",
+			       ADDRESS(n), remedy);
+	if (!node_answers(n) && n->link.cause != LINK_CAUSE_REFUSED)
+		sheet_line_add(s, HEALTH_WARNING, "unknown",
+			       "%s does not answer: if it runs, it may have newer writes",
+			       ADDRESS(n));
+}
+
+/* The promotion overwrites nothing, but clients that move to the stale replica see only its data. */
+static void describe_split(struct sheet *s, const struct model *m, const struct node *stale,
+			   const struct node *master)
+{
+	const struct copy kept = copy_of(m, stale), left = copy_of(m, master);
+	enum overwrite_loss loss = overwrite_loss_of(&kept, &left);
+	char amount[COPY_TEXT_BYTES];
+
+	sheet_line_add(s, HEALTH_CRITICAL, "split brain",
+		       "%s stays master too. To attach this replica instead, type :replicate",
+		       ADDRESS(master));
+	sheet_line_add(s, HEALTH_CRITICAL, "can lose", "%s, which only %s has, if clients move",
+		       loss == OVERWRITE_BETTER
+			   ? copy_loss_text(&left.survives, &kept.survives, amount)
+			   : "any newer writes",
+		       ADDRESS(master));
+}
+
+/* Returns NULL if the master has all data of the server to be attached. */
+static const char *loss_of_attachment(const struct action *a, const struct model *m)
+{
+	struct action_loss loss;
+
+	action_loss_of(a, m, &loss);
+	return loss.level == OVERWRITE_NONE ? NULL : a->kind->data_loss;
+}
+
+/* Fills the confirmation dialog. */
+static void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct repoint_plan *p = &((const struct repoint *)a->plan)->plan;
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *master = model_node(m, p->master_id);
+	struct sheet *s = &a->sheet;
+
+	if (a->on.step.intent == INTENT_ATTACH)
+		a->words = (struct action_wording){
+		    "Attach a replica", "make this server a replica of the master",
+		    "clients can only read there", loss_of_attachment(a, m)};
+	else if (a->on.step.intent && p->kind == MISMATCH_FORGOTTEN)
+		a->words = (struct action_wording){"Promote", "make this server the master",
+						   p->sentinel_count > 0
+						       ? a->kind->impact
+						       : "clients must be pointed at this server",
+						   a->kind->data_loss};
+	if (!g || !master || a->target_count == 0)
+		return;
+	sheet_line_add(s, HEALTH_WARNING, "master", "%s %s", ADDRESS(master),
+		       p->kind == MISMATCH_FORGOTTEN ? "is promoted" : "stays master");
+	if (a->on.step.intent == INTENT_DETACH && node_is_stale_replica(master) &&
+	    model_node(m, g->master_id))
+		describe_split(s, m, master, model_node(m, g->master_id));
+	if (master->sync.skipped > 0)
+		sheet_line_add(s, HEALTH_CRITICAL, "data",
+			       "it skipped commands of its master, and may lack keys");
+	if (p->sentinel_count > 0 && !repoint_address_is_announced(m, g, master))
+		sheet_line_add(s, HEALTH_WARNING, "address",
+			       "no server announces it: check that Sentinels and clients reach it");
+	FOR_EACH_MEMBER(n, m, g)
+		if (n != master && obsolete_of(m, n) == OBSOLETE_NO)
+			describe_member(s, n, master);
+	if (p->sentinel_count > 0) {
+		sheet_line_add(s, HEALTH_OK, "Sentinels",
+			       "%zu switch to epoch %lld, and keep their settings and passwords",
+			       p->sentinel_count, (long long)p->epoch);
+		sentinels_brief_missed(a, m, g, "this overrides its master");
+	}
+	failover_brief_permission(a, m, now_ms);
+	action_describe_commands(a, m);
+}
+
+/* --- the action ------------------------------------------------------------------------------- */
 
 #define STEP_MS 20000
-
-/* --- before anything is sent ------------------------------------------------------------------ */
 
 /*
  * Returns the selected group if it needs repointing, else the first group of the deployment that

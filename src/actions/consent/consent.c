@@ -1,8 +1,11 @@
+/* Keeps a consent's reports, checks commands against it, and words the verdict (consent.h). */
 #include "actions/consent/consent.h"
 
 #include <string.h>
 
 #include "analysis/copies/copies.h"
+#include "base/text.h"
+#include "model/copies/copy_record.h"
 
 static const struct consent_answer given = {CONSENT_GIVEN, CONSENT_NONE};
 
@@ -250,4 +253,110 @@ struct consent_answer consent_check(const struct consent *c, enum role_change ch
 bool consent_is_refusal(struct consent_answer answer)
 {
 	return answer.verdict > CONSENT_AWAITS_REPLY;
+}
+
+/* --- keeping the servers' reports ------------------------------------------------------------- */
+
+struct server_report consent_report_of(const struct info_facts *info)
+{
+	struct server_report report = {
+	    .role = info->role,
+	    .data = copy_record_reported_set(info),
+	    .is_empty = info->keys == 0 && info->loading != 1,
+	    .is_loading = info->loading == 1,
+	    .upstream = listed_digest(&info->master),
+	    .names_member = info_is_parked(info),
+	};
+
+	memcpy(report.run_id, info->run_id, sizeof(report.run_id));
+	report.data.is_original = info->role == ROLE_MASTER;
+	return report;
+}
+
+/* A master takes a new id, and forgets the old one, when it creates or frees its backlog. */
+static bool has_stayed_master(const struct consent_server *s)
+{
+	return s->confirmed.data.is_original && s->latest.data.is_original &&
+	       s->latest.data.depth == 1;
+}
+
+void consent_update(struct consent *c, size_t server, const struct server_report *report)
+{
+	struct consent_server *s = &c->servers[server];
+	const struct data_set earlier = s->latest.data;
+
+	s->latest = *report;
+	s->is_current = true;
+	/* A reply has only the last two replication ids. */
+	data_set_inherit(&s->latest.data, &earlier);
+	if (!consent_is_same_process(c, server))
+		return;
+	if (consent_is_unchanged(c, server) || has_stayed_master(s)) {
+		s->confirmed.data = s->latest.data;
+		s->confirmed.is_empty = s->latest.is_empty;
+	}
+}
+
+/* --- verdicts in words ------------------------------------------------------------------------ */
+
+static const char *obstacle_text(enum consent_verdict verdict, bool is_same_process)
+{
+	switch (verdict) {
+	case CONSENT_STRANGER:
+		return "has restarted, or is another server";
+	case CONSENT_OTHER_MASTER:
+		return "has become a master meanwhile";
+	case CONSENT_MOVED:
+		return "now replicates from another master";
+	case CONSENT_LACKS_WRITES:
+		return is_same_process ? "lacks the latest writes"
+				       : "has restarted without the latest writes";
+	case CONSENT_OWN_WRITES:
+		return "may have writes that the new master lacks";
+	default:
+		return "does not answer";
+	}
+}
+
+const char *consent_text(const struct consent *c, struct consent_answer answer,
+			 char out[static CONSENT_TEXT_BYTES])
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (answer.server == CONSENT_NONE)
+		text_format(out, CONSENT_TEXT_BYTES, "the dialog did not show that server");
+	else
+		text_format(
+		    out, CONSENT_TEXT_BYTES, "%s %s",
+		    endpoint_format(&c->servers[answer.server].addr, addr),
+		    obstacle_text(answer.verdict, consent_is_same_process(c, answer.server)));
+	return out;
+}
+
+static size_t best_copy(const struct consent *c, size_t unfit)
+{
+	size_t best = CONSENT_NONE;
+
+	for (size_t i = 0; i < c->count; i++) {
+		if (i == unfit || !c->servers[i].is_current || !consent_has_old_history(c, i))
+			continue;
+		if (best == CONSENT_NONE ||
+		    copy_prefer(&c->servers[i].latest.data, &c->servers[best].latest.data) > 0)
+			best = i;
+	}
+	return best;
+}
+
+const char *consent_handover_text(const struct consent *c, size_t unfit,
+				  char out[static CONSENT_TEXT_BYTES])
+{
+	size_t best = best_copy(c, unfit);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	out[0] = '\0';
+	if (best != CONSENT_NONE)
+		text_format(out, CONSENT_TEXT_BYTES, "the best reachable copy is on %s; ",
+			    endpoint_format(&c->servers[best].addr, addr));
+	text_append(out, CONSENT_TEXT_BYTES, "follow the recovery plan (! or --once)");
+	return out;
 }

@@ -92,14 +92,12 @@ bool consent_has_old_history(const struct consent *c, size_t server);
 /* Returns CONSENT_MOVED or CONSENT_OTHER_MASTER if the server has left the group, else CONSENT_GIVEN. */
 enum consent_verdict consent_departure(const struct consent *c, size_t server);
 
-/* --- consent_report.c --- */
+/* --- reports and words --- */
 
 /* Fills everything that INFO tells by itself. */
 struct server_report consent_report_of(const struct info_facts *info);
 /* Stores a report that came over the server's open connection. */
 void consent_update(struct consent *c, size_t server, const struct server_report *report);
-
-/* --- consent_text.c --- */
 
 #define CONSENT_TEXT_BYTES WITH_ADDRESSES(2, 160)
 

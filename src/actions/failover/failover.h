@@ -122,9 +122,6 @@ void failover_brief_successor(struct action *a, const struct model *m, const str
 
 /* --- failover_brief.c: the sheet before anything is sent --- */
 void failover_brief(struct action *a, const struct model *m, int64_t now_ms);
-/* failover_brief_whom.c: who is promoted, who is not, what is lost, who can go on from there. */
-void failover_brief_whom(struct action *a, const struct model *m, const struct group *g,
-			 enum deployment_kind kind, int64_t now_ms);
 
 /* --- failover_summary.c, failover_modes.c: callbacks of struct action_kind --- */
 void failover_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *s);

@@ -1,15 +1,16 @@
 /* Decides when the Sentinels must be steered to the best replica (ranking.h), and refuses a switchover
  * that would harm clients. An emergency failover is not refused, but its dialog shows the harm. */
+#include "actions/failover/failover.h"
+#include "actions/failover/rejoin_login.h"
+#include "actions/switchover/sentinel_switchover.h"
+#include "analysis/failover/ranking.h"
+#include "analysis/failover/successor.h"
+#include "analysis/load/slow_causes.h"
+#include "analysis/state/server_state.h"
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
-#include "actions/failover/failover.h"
-#include "actions/switchover/sentinel_switchover.h"
-#include "analysis/failover/successor.h"
-#include "analysis/failover/ranking.h"
-#include "model/replication/full_resync.h"
-#include "analysis/state/server_state.h"
-#include "actions/failover/rejoin_login.h"
 #include "model/logins.h"
+#include "model/replication/full_resync.h"
 
 static bool master_responds(const struct model *m, const struct group *g)
 {
@@ -315,4 +316,28 @@ void failover_brief_successor(struct action *a, const struct model *m, const str
 		if (n != chosen && s.state == SUCCESSOR_WORSE && !awaits_empty_snapshot(m, g, n))
 			add_candidate_line(a, n, &s, "not chosen");
 	}
+}
+
+/* --- a slow master: whether the new master would be slow, too --------------------------------- */
+
+void failover_brief_load(struct action *a, const struct model *m, const struct group *g,
+			 int64_t now_ms)
+{
+	const struct node *master = model_node(m, g->master_id);
+	const struct format_ctx ctx = {.m = m, .now_ms = now_ms, .without_ages = true};
+	struct slow_causes causes;
+	char cause[PROBLEM_TEXT_BYTES];
+	bool persists;
+
+	if (!master)
+		return;
+	slow_causes_of(m, master, now_ms, &causes);
+	if (!causes.is_slow || causes.count == 0)
+		return;
+	slow_cause_name(&ctx, &causes.items[0], cause, sizeof(cause));
+	persists = slow_survives_failover(causes.items[0].kind);
+	sheet_line_add(&a->sheet, persists ? HEALTH_WARNING : HEALTH_OK, "load",
+		       "slow because of %s. %s", cause,
+		       persists ? "The load would move to the new master, so stop it first"
+				: "A failover to another host can help");
 }

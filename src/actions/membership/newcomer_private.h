@@ -100,14 +100,8 @@ void newcomer_abort(struct action *a, enum action_stage stage, const char *why);
 bool newcomer_is_voter(const struct deployment *d, const struct node *n);
 void newcomer_follow(struct action *a, const struct model *m, int64_t now_ms);
 
-/* --- newcomer_dialog.c --- */
+/* --- newcomer.c --- */
 
-enum sheet_state newcomer_awaits(const struct action *a);
-bool newcomer_take_value(struct action *a, const struct model *m, const char *typed,
-			 int64_t now_ms);
-void newcomer_describe(struct action *a, const struct model *m, int64_t now_ms);
-void newcomer_summarize(const struct action *a, const struct model *m, int64_t now_ms,
-			struct sheet_summary *out);
 /* Blocks the open dialog with a->blocked. */
 void newcomer_refuse(struct action *a);
 

@@ -1,12 +1,59 @@
-/* Runs the steps of a direct switchover. */
+/* A direct switchover (direct_switchover.h): its steps, its dialog and its plan. */
+#include "actions/switchover/direct_switchover.h"
+
 #include <string.h>
 
+#include "actions/action/acl_probe.h"
+#include "actions/commands/nodes.h"
 #include "actions/failover/failover.h"
-#include "actions/switchover/direct_switchover_private.h"
+#include "actions/switchover/steps.h"
+#include "analysis/failover/ranking.h"
+#include "analysis/failover/successor.h"
+#include "analysis/health/peer_report.h"
 #include "analysis/sentinel/repoint_plan.h"
 #include "analysis/state/server_state.h"
+#include "base/mem.h"
 #include "base/text.h"
+#include "model/inventory/node_labels.h"
+#include "model/majority.h"
+#include "model/plan/answer.h"
 #include "model/sentinel/reconcile.h"
+#include "model/sentinel/sides.h"
+#include "model/switchover/unfinished_switchover.h"
+
+/* A Sentinel whose name lookups block reads its connections only between two lookups. */
+#define DIRECT_SENTINEL_MS 45000
+
+enum direct_step {
+	DIRECT_PROBE, /* most Sentinels must accept PUBLISH, or they could undo the promotion */
+	DIRECT_PAUSE,
+	DIRECT_SYNC,
+	DIRECT_DEMOTE,
+	DIRECT_PROMOTE,
+	DIRECT_ANNOUNCE,
+	DIRECT_RELEASE, /* the old master rejoins, and its clients are disconnected */
+	DIRECT_RESTORE, /* after a failure: the old master is promoted again */
+	DIRECT_RESUME,  /* after a failure: the pause ends */
+};
+
+/* Every command is idempotent, and is repeated if its reply is missing. */
+struct direct_command {
+	enum direct_step step;
+	enum { DIRECT_DUE, DIRECT_SENT, DIRECT_OK, DIRECT_REFUSED } state;
+	int64_t retry_ms, replied_ms;
+	struct action_command command;
+};
+
+struct direct_switchover {
+	struct steps run;
+	size_t sentinels_needed;            /* most of those that may run; standalone: 0 */
+	char error[WITH_ADDRESSES(1, 200)]; /* the first error reply of the current step */
+	bool maybe_promoted;
+	size_t count;
+	struct direct_command commands[];
+};
+
+/* --- running the steps ------------------------------------------------------------------------ */
 
 #define REPLY_MS    8000
 #define ANNOUNCE_MS 1000 /* the old master's clients wait no longer for a slow Sentinel */
@@ -29,8 +76,9 @@ static struct tally tally_step(const struct direct_switchover *d)
 	return t;
 }
 
-bool direct_step_is_pending(const struct direct_switchover *d, const struct model *m,
-			    enum direct_step step)
+/* True if a connected server has not yet answered a command of this step. */
+static bool direct_step_is_pending(const struct direct_switchover *d, const struct model *m,
+				   enum direct_step step)
 {
 	for (const struct direct_command *c = d->commands; c < d->commands + d->count; c++)
 		if (c->step == step && c->state < DIRECT_OK &&
@@ -39,7 +87,8 @@ bool direct_step_is_pending(const struct direct_switchover *d, const struct mode
 	return false;
 }
 
-bool direct_release_is_refused(const struct direct_switchover *d, const char *name)
+/* True if the old master has refused a command of that name after the promotion. */
+static bool direct_release_is_refused(const struct direct_switchover *d, const char *name)
 {
 	for (const struct direct_command *c = d->commands; c < d->commands + d->count; c++)
 		if (c->step == DIRECT_RELEASE && c->state == DIRECT_REFUSED &&
@@ -182,7 +231,8 @@ static enum hello_effect effect_of_hello(const struct action *a, const struct mo
 	return best;
 }
 
-bool direct_end_if_hello_is_ignored(struct action *a, const struct model *m, int64_t now_ms)
+/* Ends the action, and returns true, if the Sentinels have ignored the hello. */
+static bool direct_end_if_hello_is_ignored(struct action *a, const struct model *m, int64_t now_ms)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 	int64_t first_ms;
@@ -438,7 +488,197 @@ static int64_t waited_ms(const struct action *a)
 							: FACT_UNKNOWN;
 }
 
-const struct switchover_ops direct_switchover_ops = {
+/* --- the dialog: cost, progress and result ---------------------------------------------------- */
+
+#define PAUSE_BASE_MS     80
+#define PAUSE_ROUND_TRIPS 5
+
+static void describe_takeover(struct action *a, const struct node *old)
+{
+	const char *risk = "stop it, or block its clients, if it may still run";
+
+	if (master_runs_script(old))
+		risk = "it accepts writes again if its script ends";
+	else if (node_presence(old) == PRESENCE_REFUSED)
+		risk = "it accepts writes again if it starts as a master";
+	else if (node_rejects_us(old))
+		risk = "it runs, and connected clients can write: stop it first";
+	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master", "cannot be demoted now; %s. %s",
+		       risk,
+		       a->failover.effect.demotes_later
+			   ? "Keep redoubt running: it demotes that server when it answers"
+			   : "redoubt leaves its demotion to the failover manager");
+}
+
+void direct_switchover_describe(struct action *a, const struct model *m)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+
+	if (a->blocked[0] && !a->is_only_refused)
+		return;
+	if (a->failover.mode == &mode_direct)
+		a->failover.effect.pause_ms =
+		    steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS);
+	if (a->failover.mode == &mode_direct_takeover)
+		describe_takeover(a, model_node(m, a->master_id));
+	else
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "no guard",
+			       "if redoubt dies midway, writes fail until you follow the recovery "
+			       "plan. Blocked clients get UNBLOCKED");
+	if (g->view_count > 0)
+		sheet_line_add(&a->sheet, HEALTH_OK, "Sentinels",
+			       "switch to epoch %lld as with :repoint, without an election",
+			       (long long)a->epoch);
+	action_describe_commands(a, m);
+}
+
+/* --- progress and result ---------------------------------------------------------------------- */
+
+static const char *step_text(const struct action *a, enum direct_step step)
+{
+	bool has_sentinels = a->switchover->direct->sentinels_needed > 0;
+
+	switch (step) {
+	case DIRECT_PROBE:
+		return has_sentinels ? "Reach most Sentinels" : NULL;
+	case DIRECT_SYNC:
+		return a->failover.mode == &mode_direct ? "Pause writes and sync the replica"
+							: NULL;
+	case DIRECT_DEMOTE:
+		return a->failover.mode != &mode_direct_takeover ? "Demote the old master" : NULL;
+	case DIRECT_PROMOTE:
+		return "Promote the replica";
+	case DIRECT_RELEASE:
+		return "Reconfigure the other servers";
+	default:
+		return NULL;
+	}
+}
+
+static void direct_switchover_checklist(const struct action *a, struct sheet_summary *out)
+{
+	for (enum direct_step step = DIRECT_PROBE; step <= DIRECT_RELEASE; step++)
+		if (step_text(a, step))
+			summary_add_step(out, step_text(a, step),
+					 a->switchover->steps->done_ms[step] != 0);
+}
+
+static size_t count_informed_sentinels(const struct model *m, const struct group *g,
+				       const struct node *master)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < g->view_count; i++)
+		count += group_named(m, g, &g->views[i]) == master;
+	return count;
+}
+
+/* True if a Sentinel has accepted the hello, but still reports the old master. */
+static bool awaits_sentinel_poll(const struct direct_switchover *d, const struct model *m,
+				 const struct group *g)
+{
+	for (const struct direct_command *c = d->commands; c < d->commands + d->count; c++) {
+		const struct sentinel_view *v = group_view_of(m, g, c->command.node_id);
+
+		if (c->step == DIRECT_ANNOUNCE && c->state == DIRECT_OK && v &&
+		    group_view_answers(m, v) &&
+		    group_named(m, g, v) != model_node(m, d->run.new_id))
+			return true;
+	}
+	return false;
+}
+
+/* Returns what the polls have not confirmed yet, or NULL. */
+static const char *find_unconfirmed(const struct action *a, const struct model *m)
+{
+	const struct direct_switchover *d = a->switchover->direct;
+	const struct node *n = model_node(m, a->new_master_id);
+	const struct group *g = n ? model_group(m, n->group_id) : NULL;
+
+	if (!g || !server_acts_as_master(n))
+		return "it does not answer as master";
+	/* ROLE can report the promotion first, but the proof needs the replication ids of INFO. */
+	if (n->info_at_ms <= a->failover.promoted_ms)
+		return "it has not answered INFO";
+	if (count_informed_sentinels(m, g, n) < d->sentinels_needed ||
+	    awaits_sentinel_poll(d, m, g))
+		return "not all Sentinels have confirmed it";
+	if (!node_is_master_of(m, n, g))
+		return "the other servers do not follow it";
+	if (direct_step_is_pending(d, m, DIRECT_RELEASE) ||
+	    (d->run.maybe_demoted && d->run.released_ms == 0))
+		return "the old master has not rejoined";
+	return direct_step_is_pending(d, m, DIRECT_ANNOUNCE) ? "a server has not answered" : NULL;
+}
+
+static void finish(struct action *a, const struct model *m, int64_t now_ms)
+{
+	struct direct_switchover *d = a->switchover->direct;
+	const struct node *n = model_node(m, a->new_master_id);
+	char text[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
+
+	a->failover.agreed_ms = d->run.done_ms[DIRECT_RELEASE] = now_ms;
+	/* The copies are compared only after the old master's next polls. */
+	if (a->failover.loses_writes &&
+	    node_presence(model_node(m, d->run.old_id)) != PRESENCE_REFUSED)
+		text_format(text, sizeof(text),
+			    "any writes that only the old master has are lost unless given back");
+	else if (a->failover.loses_writes)
+		action_loss_verdict(a, m, model_group(m, n->group_id), text);
+	else
+		steps_format_loss(a, m, text, sizeof(text));
+	a->checked.has_loss = !a->failover.loses_writes;
+	a->checked.loss.kind =
+	    a->switchover->claim == CLAIM_NO_LOSS ? PROOF_NO_LOSS : PROOF_UNKNOWN;
+	if (direct_release_is_refused(d, "REPLICAOF"))
+		text_append(text, sizeof(text), "; the old master refused redoubt's REPLICAOF");
+	if (direct_release_is_refused(d, "CLIENT"))
+		text_append(text, sizeof(text),
+			    "; the old master refused to release its clients: they may wait, or "
+			    "get READONLY");
+	if (d->sentinels_needed == 0)
+		text_append(text, sizeof(text),
+			    ". Point DNS, proxy, virtual IP or applications at the new master");
+	if (a->failover.effect.demotes_later)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master",
+			       "redoubt demotes %s when it answers; keep clients away until then",
+			       address_of(m, d->run.old_id, addr));
+	if (d->error[0])
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "refused", "%s", d->error);
+	action_end(a, a->switchover->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,
+		   "%s is master; %s", endpoint_format(&n->addr, addr), text);
+}
+
+void direct_switchover_follow(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct steps *r = a->switchover->steps;
+	const char *texts[STEPS_MAX] = {NULL};
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	for (enum direct_step step = DIRECT_PROBE; step <= DIRECT_RELEASE; step++)
+		texts[step] = step_text(a, step);
+	a->sheet.line_count = 0;
+	steps_describe_done(a, DIRECT_PROBE, texts);
+	if (r->step != DIRECT_RELEASE || direct_end_if_hello_is_ignored(a, m, now_ms))
+		return;
+	const char *unconfirmed = find_unconfirmed(a, m);
+	struct consent_answer skipped = action_skipped(a, m, r->old_id);
+	char obstacle[CONSENT_TEXT_BYTES];
+
+	if (consent_is_refusal(skipped) &&
+	    !direct_step_is_pending(a->switchover->direct, m, DIRECT_RELEASE))
+		action_end(a, ACTION_UNKNOWN,
+			   "%s was promoted, but %s, and was skipped: follow the recovery plan",
+			   address_of(m, r->new_id, addr),
+			   consent_text(a->consent, skipped, obstacle));
+	else if (!unconfirmed)
+		finish(a, m, now_ms);
+	else if (now_ms - r->since_ms > DIRECT_SENTINEL_MS)
+		action_end(a, ACTION_UNKNOWN, "%s was promoted, but %s",
+			   address_of(m, r->new_id, addr), unconfirmed);
+}
+
+static const struct switchover_ops direct_switchover_ops = {
     .next = next,
     .replied = replied,
     .stop = stop,
@@ -446,3 +686,257 @@ const struct switchover_ops direct_switchover_ops = {
     .waited_ms = waited_ms,
     .checklist = direct_switchover_checklist,
 };
+
+/* --- the plan: whether it can work, and its commands ------------------------------------------ */
+
+#define ADDRESS(n) endpoint_format(&(n)->addr, (char[ENDPOINT_TEXT_BYTES]){0})
+
+#define PAUSE_MS              5000
+#define SERVERS_MAX           32
+#define COMMANDS_FOR_MASTER   8
+#define COMMANDS_PER_SENTINEL 3
+
+static bool check_master(struct action *a, const struct model *m, const struct group *g,
+			 const struct node *master)
+{
+	const char *fixed = node_label(master, NODE_FIXED_MASTER);
+	char why[SUCCESSOR_TEXT_BYTES];
+
+	if (fixed)
+		return action_block(a, "%s", fixed);
+	if (server_is_replica(master))
+		return action_block(a, "the master is a replica now: press ! for the plan");
+	if (a->failover.mode == &mode_direct_takeover)
+		return !server_acts_as_master(master) ||
+		       action_block(a, "the master answers again, so a safer mode can demote it");
+	if (!failover_can_demote(m, master))
+		return action_block(a, "the master does not answer, so it cannot be demoted");
+	if (successor_leaves_writable(m, g, why, sizeof(why)))
+		return action_block(a, "%s", why);
+	if (a->failover.mode == &mode_direct &&
+	    (!node_version_from(master, 6, 2) || client_pause_can_stick(master)))
+		return action_block(a, "pausing writes needs Redis 6.2.6 or later");
+	return true;
+}
+
+static bool check_candidate(struct action *a, const struct model *m, const struct node *n)
+{
+	if (!server_is_replica(n))
+		return action_block(a, "%s does not answer as a replica: choose another",
+				    ADDRESS(n));
+	if (server_is_loading(n))
+		return action_block(a, "%s is loading its data", ADDRESS(n));
+	if (ranking_is_barred(n))
+		return action_block(a, "%s has replica-priority 0", ADDRESS(n));
+	if (a->failover.mode == &mode_direct &&
+	    (n->upstream_id != a->master_id || !server_is_linked(n) || replica_is_cut_off(m, n)))
+		return action_block(a, FAILOVER_CUT_OFF, ADDRESS(n));
+	return true;
+}
+
+static bool check_members(struct action *a, const struct model *m, const struct group *g,
+			  const struct node *candidate)
+{
+	if (g->member_count > SERVERS_MAX || g->view_count > REPOINT_SERVERS_MAX)
+		return action_block(a, "the group has too many servers for this mode");
+	if (group_has_unfinished_switchover(m, g))
+		return action_block(a, "%s", repoint_obstacle_text(REPOINT_UNFINISHED));
+	FOR_EACH_MEMBER(n, m, g) {
+		if (n->watchers > 0 && g->view_count == 0)
+			return action_block(a, "Sentinels watch this master, and would undo it");
+		if (n->also_listed_in != 0)
+			return action_block(a, "%s may belong to another replication group",
+					    ADDRESS(n));
+		if (n->id != a->master_id && server_acts_as_master(n))
+			return action_block(a, "%s is a master too: type :demote first",
+					    ADDRESS(n));
+		if (node_answers(n) && !action_check_address(a, m, candidate, n))
+			return false;
+	}
+	return true;
+}
+
+/* --- commands --------------------------------------------------------------------------------- */
+
+static struct action_command *add(struct direct_switchover *d, enum direct_step step)
+{
+	d->commands[d->count].step = step;
+	return &d->commands[d->count++].command;
+}
+
+static void add_demotion(struct direct_switchover *d, const struct node *master, bool pauses)
+{
+	const struct endpoint parking = step_down_parking_address(&master->addr);
+
+	if (pauses)
+		steps_pause_command(&d->run, add(d, DIRECT_PAUSE));
+	steps_replicaof_command(add(d, DIRECT_DEMOTE), master->id, &parking);
+}
+
+static void add_release(struct direct_switchover *d, const struct node *candidate, bool pauses)
+{
+	uint32_t old_id = d->run.old_id;
+
+	steps_replicaof_command(add(d, DIRECT_RELEASE), old_id, &candidate->addr);
+	ACTION_COMMAND(add(d, DIRECT_RELEASE), old_id, "CLIENT", "KILL", "TYPE", "normal");
+	ACTION_COMMAND(add(d, DIRECT_RELEASE), old_id, "CLIENT", "KILL", "TYPE", "pubsub");
+	ACTION_COMMAND(add(d, DIRECT_RESTORE), old_id, "REPLICAOF", "NO", "ONE");
+	if (!pauses)
+		return;
+	ACTION_COMMAND(add(d, DIRECT_RELEASE), old_id, "CLIENT", "UNPAUSE");
+	ACTION_COMMAND(add(d, DIRECT_RESUME), old_id, "CLIENT", "UNPAUSE");
+}
+
+static bool add_sentinel(struct action *a, const struct model *m, const struct group *g,
+			 const struct node *sentinel)
+{
+	struct direct_switchover *d = a->switchover->direct;
+	const struct repoint_plan plan = {.master_id = a->candidate_id, .epoch = a->epoch};
+	bool is_alone = group_sentinels_known(m, g) == 1;
+	char hello[NAME_BYTES];
+
+	if (!action_check_address(a, m, model_node(m, a->candidate_id), sentinel))
+		return false;
+	if (!(is_alone ? repoint_lone_hello : repoint_hello)(m, g, &plan, sentinel->id, hello))
+		return action_block(a, "no hello message can be formed for %s", ADDRESS(sentinel));
+	acl_probe_command(ACL_PROBE_HELLO, sentinel->id, add(d, DIRECT_PROBE));
+	ACTION_COMMAND(add(d, DIRECT_ANNOUNCE), sentinel->id, "PUBLISH", HELLO_CHANNEL, hello);
+	if (is_alone)
+		ACTION_COMMAND(add(d, DIRECT_RELEASE), sentinel->id, "SENTINEL", "RESET", g->name);
+	return true;
+}
+
+/* A stopped Sentinel elects nobody, and learns the new master from its peers when it starts. */
+static bool is_stopped(const struct model *m, const struct node *n)
+{
+	return !node_is_connected(n) && !peer_report_is_up(m, n) &&
+	       (node_presence(n) == PRESENCE_REFUSED || answer_is_off(n));
+}
+
+static size_t count_possible_voters(const struct model *m, const struct group *g)
+{
+	size_t count = group_sentinels_known(m, g);
+
+	for (size_t i = 0; i < g->peer_count && count > 0; i++) {
+		const struct node *n = model_node(m, g->peers[i].node_id);
+
+		/* A merged node is listed again under its surviving id. */
+		count -= n && n->id == g->peers[i].node_id && is_stopped(m, n) &&
+			 !node_is_on_separate_side(m, g, n);
+	}
+	return count;
+}
+
+static bool add_sentinels(struct action *a, const struct model *m, const struct group *g)
+{
+	struct direct_switchover *d = a->switchover->direct;
+	size_t running = 0;
+
+	a->epoch = repoint_epoch(g);
+	d->sentinels_needed = majority_of(count_possible_voters(m, g));
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct node *n = model_node(m, g->views[i].sentinel_id);
+
+		if (side_needs_consent(m, g, &g->views[i]))
+			continue;
+		if (!node_is_connected(n) && !node_hangs(n))
+			continue;
+		if (!add_sentinel(a, m, g, n))
+			return false;
+		running++;
+	}
+	return running >= d->sentinels_needed ||
+	       action_block(a, "%s: start or reconnect them",
+			    repoint_obstacle_text(REPOINT_MINORITY));
+}
+
+static bool add_commands(struct action *a, const struct model *m, const struct group *g,
+			 const struct node *master, const struct node *candidate)
+{
+	struct direct_switchover *d = a->switchover->direct;
+	bool demotes = a->failover.mode != &mode_direct_takeover,
+	     pauses = a->failover.mode == &mode_direct;
+
+	if (demotes)
+		add_demotion(d, master, pauses);
+	ACTION_COMMAND(add(d, DIRECT_PROMOTE), candidate->id, "REPLICAOF", "NO", "ONE");
+	FOR_EACH_MEMBER(n, m, g)
+		if (n != candidate && n != master && n->upstream_id == master->id)
+			steps_replicaof_command(add(d, DIRECT_ANNOUNCE), n->id, &candidate->addr);
+	if (g->view_count > 0 && !add_sentinels(a, m, g))
+		return false;
+	if (demotes)
+		add_release(d, candidate, pauses);
+	return true;
+}
+
+bool direct_switchover_command_at(const struct action *a, size_t index, struct action_command *out)
+{
+	const struct direct_switchover *d = a->switchover->direct;
+
+	for (const struct direct_command *c = d->commands; c < d->commands + d->count; c++) {
+		if (c->step == DIRECT_PROBE || c->step > DIRECT_RELEASE || index-- > 0)
+			continue;
+		*out = c->command;
+		return true;
+	}
+	return false;
+}
+
+/* After the confirmation, DIRECT_PROBE tests all Sentinels at once. */
+bool direct_switchover_permission_check(const struct action *a, const struct model *m,
+					size_t checks_sent, struct action_command *out)
+{
+	return acl_probe_listed_commands(a, m, checks_sent, out) &&
+	       (a->stage == ACTION_NONE || !model_node(m, out->node_id)->is_sentinel);
+}
+
+/* --- the plan --------------------------------------------------------------------------------- */
+
+static const struct node *choose_candidate(const struct action *a, const struct model *m,
+					   const struct group *g)
+{
+	const struct node *n = model_node(m, a->on.node_id);
+
+	if (n && !n->is_sentinel && n->id != a->master_id)
+		return n;
+	return ranking_candidate(
+	    m, g, a->failover.loses_writes ? RANK_FOR_RECOVERY : RANK_FOR_SWITCHOVER);
+}
+
+static void set_confirmation(struct action *a, const struct group *g)
+{
+	struct sheet *s = &a->sheet;
+
+	if (a->failover.loses_writes)
+		text_format(s->confirm, sizeof(s->confirm), "%s %s", a->failover.mode->name,
+			    g->name);
+	else
+		text_format(s->confirm, sizeof(s->confirm), "%s", g->name);
+	if (a->failover.mode == &mode_direct_takeover)
+		s->confirm_what = "you confirm that no client can write to the old master";
+}
+
+bool direct_switchover_plan(struct action *a, const struct model *m, const struct group *g,
+			    int64_t now_ms)
+{
+	size_t room = COMMANDS_FOR_MASTER + g->member_count + COMMANDS_PER_SENTINEL * g->view_count;
+	struct direct_switchover *d = mem_alloc(sizeof(*d) + room * sizeof(d->commands[0]));
+	const struct node *master = model_node(m, a->master_id);
+
+	(void)now_ms;
+	switchover_new(a, &direct_switchover_ops, &d->run)->direct = d;
+	a->switchover->is_graceful = false;
+	a->by_commands = a->sheet.lists_commands = true;
+	a->failover.loses_writes = failover_mode_has(a->failover.mode, MODE_SKIPS_SYNC);
+	set_confirmation(a, g);
+	action_set_argv(a, 3, (const char *const[]){"REPLICAOF", "NO", "ONE"});
+	const struct node *candidate = choose_candidate(a, m, g);
+
+	if (!master || !candidate)
+		return action_block(a, "no replica answers: start one");
+	steps_init(&d->run, master, PAUSE_MS);
+	d->run.new_id = a->candidate_id = a->target_ids[a->target_count++] = candidate->id;
+	return check_master(a, m, g, master) && check_candidate(a, m, candidate) &&
+	       check_members(a, m, g, candidate) && add_commands(a, m, g, master, candidate);
+}

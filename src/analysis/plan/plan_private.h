@@ -260,11 +260,10 @@ void plan_replica_count(struct chain c);
 /* Gives the future master a replica. A spare cluster node is offered to one shard at a time. */
 void plan_new_replica(struct chain *c);
 
-/* --- plan_lookalike.c --- */
+/* --- plan_relatives.c --- */
 /* Asks whether another deployment is part of this one, and withholds steps until then. Call it last. */
 void plan_lookalikes(struct planner *p);
 
-/* --- plan_relatives.c --- */
 /* Returns the relative that the group must follow instead of promoting `best`; else `best`. */
 const struct node *choose_beside_relative(const struct chain *c, const struct node *best);
 /* Attaches the running members to the future master, which is a master outside the group. */
@@ -272,7 +271,6 @@ void plan_following(struct chain *c);
 /* Withholds or delays the steps that would make a second master, and plans the end of one. */
 void plan_relatives(struct planner *p);
 
-/* --- plan_strangers.c --- */
 /* Plans the return of a target of which nothing is known. Returns false for any other server. */
 bool plan_stranger(struct planner *p, const struct node *n);
 /* Brings such targets back before a standalone promotion, because one may have the best copy. */

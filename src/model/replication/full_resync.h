@@ -59,8 +59,6 @@ struct replication_fault {
 	const char *advice; /* what the operator should do, or "" */
 	enum link_fault cause;
 };
-/* Writes a message that replica n cannot load the RDB format of its master. */
-void full_resync_format_incompatible(const struct node *n, const struct node *master, char *text);
 /* True if n recently counted NOAUTH or WRONGPASS errors; after its first INFO, if it ever did. */
 bool node_refuses_logins(const struct node *n);
 /* True if the master's login errors can explain why replica n has no link. */
