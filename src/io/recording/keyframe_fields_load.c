@@ -409,6 +409,7 @@ static const char *check_earlier(void *object)
 
 static const struct state_field fields_earlier_peaks[] = {
     TEXT(earlier_peaks, name),
+    /* NOLINTNEXTLINE(bugprone-sizeof-expression): the table wants the size of the pointer. */
     OPTIONAL(earlier_peaks, peaks, peaks),
 };
 RECORD_OF(earlier_peaks, earlier_peaks, check_earlier);
