@@ -27,11 +27,13 @@ static void source(struct buf *out, const char *text)
 
 static void rule(struct buf *out, const struct doctor_rule *r)
 {
+	char advice[FINDING_ADVICE_BYTES];
+
 	buf_addf(out, "\n### %s\n\n", r->id);
 	buf_addf(out, "**%s:** %s.\n", finding_severity_name(r->severity), r->what);
 	docs_markdown_text(out, r->why);
 	buf_addstr(out, strchr(r->advice, '\n') ? "\n\nFix:\n\n" : "\n\nFix: ");
-	docs_markdown_text(out, r->advice);
+	docs_markdown_text(out, doctor_general_advice(r, advice));
 	buf_addstr(out, ".\n");
 	source(out, r->source);
 }

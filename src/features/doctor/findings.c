@@ -28,8 +28,6 @@ static const char general_rules[] =
     "lag-high memory-short clients-refused clients-many hit-rate-low queue-evicted cache-refuses "
     "load-uneven slots-uneven certificate-ends own-certificate-ends";
 
-#define NODE_PLACEHOLDER "<node>"
-
 #define FILES (sizeof(files) / sizeof(files[0]))
 
 const char *finding_severity_name(enum finding_severity s)
@@ -109,20 +107,41 @@ static const struct node *node_for_advice(const struct doctor_ctx *e, uint32_t n
 	return n;
 }
 
-static void replace_in_advice(struct finding *f, const char *phrase, const char *replacement)
+/* Writes the advice with its placeholders filled in. Others, such as <password>, are the operator's. */
+static void fill_advice(const char *advice, const char *node, const char *cli, bool is_managed,
+			char out[static FINDING_ADVICE_BYTES])
 {
-	char rest[FINDING_ADVICE_BYTES];
+	const struct {
+		const char *name, *value;
+	} fields[] = {
+	    {"<node>", node},
+	    {"<cli>", cli},
+	    {"<rewrite>", is_managed ? "update the managed file" : "CONFIG REWRITE"},
+	};
+	const size_t count = sizeof(fields) / sizeof(fields[0]);
 
-	for (size_t done = 0; done < strlen(f->advice);) {
-		char *at = strstr(f->advice + done, phrase);
+	out[0] = '\0';
+	while (*advice) {
+		size_t i = 0;
 
-		if (!at)
-			return;
-		text_format(rest, sizeof(rest), "%s", at + strlen(phrase));
-		*at = '\0';
-		done = strlen(f->advice) + strlen(replacement);
-		text_append(f->advice, sizeof(f->advice), "%s%s", replacement, rest);
+		while (i < count && !text_starts_with(advice, fields[i].name))
+			i++;
+		if (i < count && fields[i].value) {
+			text_append(out, FINDING_ADVICE_BYTES, "%s", fields[i].value);
+			advice += strlen(fields[i].name);
+		} else {
+			size_t len = 1 + strcspn(advice + 1, "<");
+
+			text_append(out, FINDING_ADVICE_BYTES, "%.*s", (int)len, advice);
+			advice += len;
+		}
 	}
+}
+
+char *doctor_general_advice(const struct doctor_rule *rule, char out[static FINDING_ADVICE_BYTES])
+{
+	fill_advice(rule->advice, NULL, "redis-cli", false, out);
+	return out;
 }
 
 static void format_advice(const struct doctor_ctx *e, struct finding *f)
@@ -132,21 +151,18 @@ static void format_advice(const struct doctor_ctx *e, struct finding *f)
 	bool is_managed = model_rewrite_policy(e->m, e->d->id) == REWRITE_NEVER;
 	const char *advice =
 	    is_managed && rule->managed_advice ? rule->managed_advice : rule->advice;
-	char addr[ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], chosen[FINDING_ADVICE_BYTES];
 
 	if (!precondition_holds(e->m, rule->when, model_node(e->m, f->node_id)))
 		advice = rule->other_advice;
 	if (rule->builds_up && lookalike_withholds(e->m, e->d, model_group(e->m, f->group_id)))
 		advice = "first decide whether this master belongs to another deployment, as the "
 			 "recovery plan (!) asks";
-	text_format(f->advice, sizeof(f->advice), "%s", advice);
+	text_format(chosen, sizeof(chosen), "%s", advice);
 	if (rule->simpler_advice)
-		rule->simpler_advice(e, model_group(e->m, f->group_id), f->advice);
-	if (is_managed)
-		replace_in_advice(f, "CONFIG REWRITE", "update the managed file");
-	replace_in_advice(f, "redis-cli", cli_name());
-	if (n)
-		replace_in_advice(f, NODE_PLACEHOLDER, endpoint_format(&n->addr, addr));
+		rule->simpler_advice(e, model_group(e->m, f->group_id), chosen);
+	fill_advice(chosen, n ? endpoint_format(&n->addr, addr) : NULL, cli_name(), is_managed,
+		    f->advice);
 }
 
 static void name_replica(struct finding *f, const struct node *n)

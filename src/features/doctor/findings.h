@@ -34,14 +34,15 @@ struct doctor_rule {
 	enum finding_topic topic;
 	const char *what; /* a general description, for the documentation */
 	const char *why;  /* why the finding matters to the operator */
-	/* A command to copy, or numbered steps, one per line. <node> becomes a responding node. */
+	/* A command to copy, or numbered steps, one per line. <node> becomes a responding node,
+	 * <cli> the name of the client, and <rewrite> the way to save a setting. */
 	const char *advice;
-	/* For rewrite-config = never. If NULL, only the advice's CONFIG REWRITE is replaced. */
+	/* For rewrite-config = never. If NULL, only the advice's <rewrite> differs. */
 	const char *managed_advice;
 	/* If `when` does not hold for the first affected node, other_advice is given instead. */
 	enum precondition when;
 	const char *other_advice;
-	/* Replaces the advice for g if a simpler change helps there; `advice` is a finding's. */
+	/* Replaces the advice for g if a simpler change helps there. It has FINDING_ADVICE_BYTES. */
 	void (*simpler_advice)(const struct doctor_ctx *e, const struct group *g, char *advice);
 	bool builds_up; /* the advice adds a replica or a Sentinel, or lowers the quorum */
 	/* The basis of the rule: a documentation page, or a function in the server's source. */
@@ -66,7 +67,7 @@ struct finding {
 	size_t more;                /* number of further affected groups or nodes */
 	char subject[FINDING_SUBJECT_BYTES];
 	char text[FINDING_TEXT_BYTES];
-	char advice[FINDING_ADVICE_BYTES]; /* the rule's advice, with <node> replaced */
+	char advice[FINDING_ADVICE_BYTES]; /* the rule's advice, with its placeholders filled in */
 };
 
 #define FINDINGS_MAX 64
@@ -91,6 +92,8 @@ const char *finding_severity_name(enum finding_severity s); /* info warning crit
 /* Returns the index-th rule in the order of the documentation; NULL past the end. Sets *subject to
  * the topic under which the rule is listed. */
 const struct doctor_rule *doctor_rule_at(size_t index, const char **subject);
+/* Writes the rule's advice for no particular deployment, as the documentation has it. Returns out. */
+char *doctor_general_advice(const struct doctor_rule *rule, char out[static FINDING_ADVICE_BYTES]);
 /* Appends the remedies that Enter offers for f (finding_leads.c). */
 void leads_of_finding(const struct model *m, uint32_t deployment_id, const struct finding *f,
 		      struct leads *out);

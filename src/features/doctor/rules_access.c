@@ -79,7 +79,7 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_CRITICAL,
      .what = "a replica cannot log in to its master",
      .why = "It gets no data, and cannot be promoted.",
-     .advice = "CONFIG SET masterauth <password>, then CONFIG REWRITE, on every server: a master "
+     .advice = "CONFIG SET masterauth <password>, then <rewrite>, on every server: a master "
 	       "needs it after a failover",
      .source = "replication.c:syncWithMaster",
      .of_node = cannot_log_in},
@@ -102,7 +102,7 @@ static const struct doctor_rule rules[] = {
 	 "works\n"
 	 "2. On each Sentinel: SENTINEL SET <name> auth-pass <password>\n"
 	 "3. On all servers: CONFIG SET masteruser default and CONFIG SET masterauth <password>\n"
-	 "4. On all: CONFIG SET requirepass <password> and CONFIG REWRITE\n"
+	 "4. On all: CONFIG SET requirepass <password> and <rewrite>\n"
 	 "\nOr, if clients, replicas and Sentinels all run on its host: CONFIG SET protected-mode "
 	 "yes",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/security/",

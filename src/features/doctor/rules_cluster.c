@@ -291,7 +291,7 @@ static const struct doctor_rule rules[] = {
      .what = "one master has 90 % of the slots or more",
      .why = "That master handles nearly all load. Only masters with slots vote, so automatic "
 	    "failover needs at least three.",
-     .advice = "with three masters or more, redis-cli --cluster rebalance <node> "
+     .advice = "with three masters or more, <cli> --cluster rebalance <node> "
 	       "--cluster-use-empty-masters",
      .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",
      .of_all = one_master_dominates},
@@ -318,9 +318,8 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_INFO,
      .what = "a master has no slots",
      .why = "A node that joins gets none by itself, and a plain rebalance skips it.",
-     .advice =
-	 "redis-cli --cluster rebalance <node> --cluster-use-empty-masters; if it was meant as a "
-	 "replica, CLUSTER REPLICATE <id> there; if it is to leave, redis-cli --cluster del-node",
+     .advice = "<cli> --cluster rebalance <node> --cluster-use-empty-masters; if it was meant as a "
+	       "replica, CLUSTER REPLICATE <id> there; if it is to leave, <cli> --cluster del-node",
      .source = "redis-cli.c:clusterManagerCommandRebalance",
      .of_group = has_no_slots},
     {.id = "migration-barred",
@@ -344,15 +343,14 @@ static const struct doctor_rule rules[] = {
      .topic = FINDING_PRESENT,
      .what = "one master has more than three times the keys or the commands of the others",
      .why = "It is full or slow first. Large or busy keys, or hash tags, can be the reason.",
-     .advice =
-	 "redis-cli --cluster reshard <node>, after checking its keys with redis-cli --bigkeys",
+     .advice = "<cli> --cluster reshard <node>, after checking its keys with <cli> --bigkeys",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
      .of_all = load_uneven},
     {.id = "slots-uneven",
      .severity = FINDING_INFO,
      .what = "one master has more than twice as many slots as another",
      .why = "It has more keys and more load, and is full first.",
-     .advice = "redis-cli --cluster rebalance <node>",
+     .advice = "<cli> --cluster rebalance <node>",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
      .of_all = slots_uneven},
 };

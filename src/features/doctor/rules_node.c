@@ -169,7 +169,7 @@ static void advise_save_points(const struct doctor_ctx *e, const struct group *g
 
 	if (group_replica_save_points(e->m, g, points))
 		text_format(advice, FINDING_ADVICE_BYTES,
-			    "CONFIG SET save '%s' as on its replicas, then CONFIG REWRITE", points);
+			    "CONFIG SET save '%s' as on its replicas, then <rewrite>", points);
 }
 
 static bool versions_apart(const struct doctor_ctx *e, const struct group *g, char *text)
@@ -259,7 +259,7 @@ static const struct doctor_rule rules[] = {
      .why =
 	 "If it restarts faster than it is detected as down it comes back empty, or with the old "
 	 "file of its last full resync, and its replicas copy that.",
-     .advice = "CONFIG SET appendonly yes, then CONFIG REWRITE, or the setting is lost too; or "
+     .advice = "CONFIG SET appendonly yes, then <rewrite>, or the setting is lost too; or "
 	       "keep its supervisor from starting it again, and stop it only with SHUTDOWN SAVE",
      .simpler_advice = advise_save_points,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",

@@ -163,7 +163,7 @@ static const struct doctor_rule rules[] = {
 	    "of its old master: all writes since the failover are lost.",
      .advice = "before any restart, remove replicaof from its command line or file, and name it as "
 	       "master in those of the others. If it has a file, make that and its directory "
-	       "writable, then CONFIG REWRITE",
+	       "writable, then <rewrite>",
      .managed_advice = "before any restart, remove replicaof from its managed configuration, and "
 		       "name it as master in those of the others",
      .source = "config.c:configRewriteCommand",
@@ -174,7 +174,7 @@ static const struct doctor_rule rules[] = {
      .why = "The data still fits, but can outgrow it unnoticed: the limit counts once the replica "
 	    "is promoted.",
      .advice = "CONFIG SET maxmemory <bytes> to that of its master, if its host has room, then "
-	       "CONFIG REWRITE",
+	       "<rewrite>",
      .source = "evict.c:isSafeToPerformEvictions",
      .of_node = has_smaller_maxmemory},
     {.id = "switchover-priority",

@@ -111,7 +111,8 @@ static void missing_sentinel_auth_pass_is_reported(void **state)
 /* Asserts that the rule's advice contains the steps in this order. */
 static void assert_advice_order(const struct world *w, const char *id, const char *const *steps)
 {
-	const char *advice = find_finding(w, id)->rule->advice, *at = advice;
+	char advice[FINDING_ADVICE_BYTES];
+	const char *at = doctor_general_advice(find_finding(w, id)->rule, advice);
 
 	for (size_t i = 0; steps[i]; i++) {
 		at = strstr(at, steps[i]);
