@@ -336,8 +336,8 @@ static void app_stop(struct app *app)
 
 /* --- the modes --------------------------------------------------------------------------------- */
 
-/* main.c handles the other modes itself. */
-static int (*const modes[])(struct app *app) = {
+/* main.c handles the other modes itself. A mode whose feature was removed has no entry. */
+static int (*const modes[RUN_MODE_COUNT])(struct app *app) = {
 	[RUN_SCREEN] = run_screen,
 	[RUN_ONCE] = run_once,
 	[RUN_EVENTS] = run_events,
@@ -357,6 +357,10 @@ int app_run(const struct options *o, const struct network *network, struct demo 
 	struct app app = { .exit_status = 0, .screen = screen };
 	bool subscribe = o->mode != RUN_ONCE && o->mode != RUN_DUMP;
 	int status;
+	if (modes[o->mode] == NULL) {
+		fprintf(stderr, "redoubt: this build does not have the requested mode\n");
+		return EXIT_USAGE;
+	}
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN); /* a limit on the size of files is an error of write() then */
 	advice_set_checker(app_check_advice, &app);

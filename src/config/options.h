@@ -26,7 +26,7 @@
 #define EXIT_WORSE       9 /* nothing was sent: clients would be worse off with the new master */
 
 enum run_mode { RUN_SCREEN, RUN_ONCE, RUN_EVENTS, RUN_DUMP, RUN_SWITCHOVER, RUN_DRAIN, RUN_SERVE, RUN_KEPT,
-		RUN_ROLL, RUN_OK_TO_STOP, RUN_WAIT_READY, RUN_REPAIR };
+		RUN_ROLL, RUN_OK_TO_STOP, RUN_WAIT_READY, RUN_REPAIR, RUN_MODE_COUNT };
 enum output_format { FORMAT_TEXT, FORMAT_JSON, FORMAT_SVG, FORMAT_PROMETHEUS };
 enum completion_shell { SHELL_NONE, SHELL_BASH, SHELL_ZSH, SHELL_FISH };
 
