@@ -144,6 +144,7 @@ struct action_kind {
 	bool about_link;      /* its sheet says how the node is reached */
 	bool is_aimed;        /* at something within the node: without a selection, at what line 2 is about */
 	bool yields;          /* no other action waits for it: a failover must not wait for a client to come back */
+	bool never_waits;     /* it may be opened beside any running action, because it sends no command */
 	bool only_tells;      /* its sheet is all there is to it */
 	const struct action_param *param; /* NULL: nothing to type but the name */
 	/* Whether it makes sense for the selection at all; NULL: whenever a group is selected. Why it
@@ -253,6 +254,7 @@ struct action {
 	char outcome[SENTENCE_BYTES]; /* words for the stage */
 	char unverified[SENTENCE_BYTES]; /* a member that failed the verification, and the fix; or "" */
 	struct {
+		bool is_unfinished;     /* steps are left, and the outcome says which */
 		bool has_loss;          /* writes were paused, so the offsets can prove the loss */
 		struct loss_proof loss;
 		char files[SENTENCE_BYTES]; /* what to correct in configuration files; or "" */

@@ -231,6 +231,7 @@ const struct action_kind action_keep_writes = {
     .changes = true,
     .live = true,
     .yields = true,
+    .never_waits = true,
     .applies = applies,
     .prepare = prepare,
     .ask = build_check,

@@ -165,7 +165,7 @@ int64_t failover_waited_ms(const struct action *a)
 
 bool action_goes_beside(const struct action_kind *kind, const struct action *running)
 {
-	if (kind == &action_keep_writes)
+	if (kind->never_waits)
 		return true;
 	return kind == &action_demote && running->kind == &action_failover &&
 	       running->new_master_id != 0 &&

@@ -303,6 +303,8 @@ static void keep_findings(struct supervisor *s)
 		a->checked.has_loss = true;
 		a->checked.loss = result->loss;
 	}
+	a->checked.is_unfinished =
+	    s->recovery->purpose != RECOVERY_VERIFY && !result->is_complete && !result->is_refused;
 	text_format(a->checked.files, sizeof(a->checked.files), "%s%s%s", result->files,
 		    result->files[0] && result->temporary[0] ? "; " : "", result->temporary);
 }

@@ -162,6 +162,7 @@ static void handle_failover_result(struct app *app, struct drain *d,
 	switchover->restart = a->restart;
 	switchover->was_sent = true;
 	switchover->status = run_status(a);
+	switchover->has_steps_left = a->checked.is_unfinished;
 	text_format(switchover->text, sizeof(switchover->text), "%s", a->outcome);
 	if (a->stage != ACTION_VERIFIED)
 		fail_switchover(app, switchover, a->outcome);

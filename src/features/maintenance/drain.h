@@ -59,6 +59,7 @@ struct drain_switchover {
 	/* The failover's result as an exit status (config/options.h); valid if it was sent. */
 	bool was_sent;
 	int status;
+	bool has_steps_left; /* the failover has not finished, and `text` says so */
 	/* The running failover; owned by the app. */
 	struct action *action;
 	/* Status for the operator: why the switchover is blocked, its progress, or its outcome. */

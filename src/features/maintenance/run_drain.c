@@ -41,7 +41,7 @@ static const char *failure_prefix(const struct drain_switchover *switchover)
 {
 	if (switchover->moved_ms == 0)
 		return "not moved: ";
-	return text_starts_with(switchover->text, "not finished") ? "" : "not finished: ";
+	return switchover->has_steps_left ? "" : "not finished: ";
 }
 
 static void print_ended(struct run *r, const struct drain_switchover *switchover)
