@@ -9,13 +9,11 @@ libapp_a_SOURCES = \
 libapp_a_SOURCES += \
 	src/app/action/app_action_dialog.c \
 	src/app/action/app_action_log.c \
-	src/app/action/app_action_safeguards.c \
 	src/app/action/app_action_send.c \
 	src/app/action/app_actions.c src/app/action/app_actions.h \
 	src/app/action/app_actions_private.h \
 	src/app/action/app_actions_quit.c \
 	src/app/action/app_backup_pause.c \
-	src/app/action/app_saved_roles.c \
 	src/app/action/role_store.c src/app/action/role_store.h \
 	src/app/action/app_advice.c src/app/action/app_advice.h \
 	src/app/action/app_demotion.c src/app/action/app_demotion.h \
@@ -89,8 +87,7 @@ libapp_a_SOURCES += \
 	src/app/switchover/placeholder_replicas.c src/app/switchover/placeholder_replicas.h \
 	src/app/switchover/queued_demotion.c src/app/switchover/queued_demotion.h \
 	src/app/switchover/recovery_run.c src/app/switchover/recovery_run.h \
-	src/app/switchover/supervisor.c src/app/switchover/supervisor.h \
-	src/app/switchover/unfinished_report.c src/app/switchover/unfinished_report.h
+	src/app/switchover/supervisor.c src/app/switchover/supervisor.h
 
 libapp_a_SOURCES += \
 	src/app/preflight/preflight_run.c src/app/preflight/preflight_run.h

@@ -17,9 +17,7 @@ liboutput_a_SOURCES = \
 	src/output/output_values.c src/output/output_values.h \
 	src/output/output_verdicts.c src/output/output_verdicts.h \
 	src/output/snapshot_private.h \
-	src/output/snapshot_readiness.c \
-	src/output/snapshot_servers.c \
-	src/output/snapshot_summary.c \
+	src/output/snapshot.c \
 	src/output/text_page.c src/output/text_page.h
 
 liboutput_a_SOURCES += \

@@ -17,7 +17,6 @@ struct snapshot {
 
 /* Writes the impact, the causes, and the problems that have no row in the table of servers. */
 void snapshot_summary(struct snapshot *s);
-bool snapshot_has_stated(const struct snapshot *s, const struct problem *p);
 void snapshot_servers(struct snapshot *s);
 /* Writes whether each master can fail over, and whether the voters agree. */
 void snapshot_readiness(struct snapshot *s);

@@ -10,7 +10,6 @@ libui_a_SOURCES = \
 	src/ui/ui.c src/ui/ui.h \
 	src/ui/ui_action.c \
 	src/ui/ui_cli.c src/ui/ui_cli.h \
-	src/ui/ui_clients.c \
 	src/ui/ui_command.c \
 	src/ui/ui_answer.c \
 	src/ui/ui_members.c src/ui/ui_members.h \

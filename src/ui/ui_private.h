@@ -237,7 +237,7 @@ void ui_command(struct ui *ui, enum command cmd);
  * at a time as well; redraw and suspend. False: the command is none of these. */
 bool ui_overlay_command(struct ui *ui, enum command cmd, int page, int last, int *at);
 
-/* --- ui_clients.c --- */
+/* --- ui_target.c --- */
 
 /* Returns the action on clients, a script or a key that the deployment's worst problem calls for, and its context; NULL: none.
  * Just after line 2 has stopped naming the menu's key, it returns the action that the line meant, which may be demote. */
@@ -246,15 +246,12 @@ const struct action_kind *ui_advised_action(const struct ui *ui, uint32_t deploy
 struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kind);
 bool ui_disconnect(struct ui *ui, const char *argument, struct buf *err); /* :disconnect [NAME|ADDRESS] */
 
-/* --- ui_target.c --- */
 /* Returns what that key acts on: the group for which the status line names it. For f and c (HEADLINE_NO_KEY) it is otherwise
  * the master that it reports as failing or slow, unless the operator has selected another one since. Else it is the selection. */
 struct action_context ui_aim(struct ui *ui, enum headline_key key);
 void ui_check_quorum(struct ui *ui);
 /* Remembers which key line 2 names in this frame, and for which verdict. */
 void ui_aim_note(struct ui *ui);
-/* Returns the verdict for which line 2 named that key a moment ago, or NULL. A reader acts on it after the line has changed. */
-const struct verdict *ui_aim_lately(const struct ui *ui, uint32_t deployment_id, enum headline_key key);
 /* Adds a line to a copy of the open dialog, if that is a failover of another set or to another server than the operator has selected. */
 void ui_aim_tell(const struct ui *ui, struct sheet *sheet);
 

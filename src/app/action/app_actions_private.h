@@ -28,7 +28,6 @@ void app_action_list_clients(struct app *app, struct app_action *slot);
 void app_action_on_reply(uint32_t tag, enum answer answer, enum server_error error,
 			 const char *text, void *owner);
 
-/* --- app_action_safeguards.c --- */
 /* Creates, places or frees the queued demotion and the placeholder replicas. */
 void app_action_keep_safeguards(struct app *app, struct app_action *slot);
 /* Call before each command: the guard must know what may have been sent. */
@@ -43,9 +42,7 @@ void app_action_report(struct app *app, const struct action *a);
 /* The same if the stage has changed. A switchover is over only when its supervisor has checked the servers. */
 void app_action_report_change(struct app *app, struct app_action *slot, enum action_stage before);
 
-/* --- app_saved_roles.c --- */
-/* Call the first when the action has attached its newcomer, and the second after each poll. */
-void app_action_note_newcomer(struct app *app, const struct action *a);
+/* Call after each poll. */
 void app_action_find_newcomer(struct app *app);
 /* Call these two for each command, and for each reply that is no error. */
 void app_action_await_rewrite(struct app_action *slot, const struct action_command *c,

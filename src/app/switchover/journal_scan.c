@@ -4,14 +4,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "actions/switchover/recovery.h"
 #include "app/app.h"
 #include "base/background_job.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "actions/switchover/recovery.h"
-#include "app/switchover/unfinished_report.h"
 
 #define SCAN_INTERVAL_MS 5000
 #define CLOSE_MS         1000
@@ -36,6 +35,18 @@ struct journal_scan {
 	uint32_t reported[JOURNAL_FILES_MAX];
 	size_t reported_count;
 };
+
+/*
+ * Reports that a replication group has an unfinished switchover, which started at started_wall_ms;
+ * 0 withdraws the report. node_id is any data node of the group.
+ * The report is an observation, so that recordings store and replay it.
+ * model/switchover/unfinished_switchover.h reads the reports back.
+ */
+static void report_unfinished(struct app *app, uint32_t node_id, int64_t started_wall_ms)
+{
+	app_observe_local(app, ASK_UNFINISHED, node_id,
+			  (union local_facts){.unfinished_wall_ms = started_wall_ms});
+}
 
 static void read_directory(void *data)
 {
@@ -154,10 +165,10 @@ static void report(struct journal_scan *s)
 	}
 	for (size_t i = 0; i < s->reported_count; i++)
 		if (!ids_contain(nodes, count, s->reported[i]))
-			app_report_unfinished(s->app, s->reported[i], 0);
+			report_unfinished(s->app, s->reported[i], 0);
 	for (size_t i = 0; i < count; i++)
 		if (!ids_contain(s->reported, s->reported_count, nodes[i]))
-			app_report_unfinished(s->app, nodes[i], started_ms[i]);
+			report_unfinished(s->app, nodes[i], started_ms[i]);
 	memcpy(s->reported, nodes, count * sizeof(nodes[0]));
 	s->reported_count = count;
 }

@@ -1,5 +1,5 @@
 /* Tracks which replication groups have a switchover that an earlier redoubt process left
- * unfinished. The reports come from journal files (app/switchover/unfinished_report.h). */
+ * unfinished. The reports come from journal files (app/switchover/journal_scan.c). */
 #ifndef SWITCHOVER_UNFINISHED_SWITCHOVER_H
 #define SWITCHOVER_UNFINISHED_SWITCHOVER_H
 
