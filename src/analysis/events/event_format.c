@@ -178,8 +178,7 @@ static const char *sentence_of(const struct event *e)
 	return sentences[e->kind];
 }
 
-/* Writes the event's subject, such as "Sentinel 127.0.0.1:26380". */
-static void name_of(const struct model *m, const struct event *e, char *out, size_t size)
+void event_who(const struct model *m, const struct event *e, char *out, size_t size)
 {
 	const struct node *n = model_node(m, e->node_id);
 	const char *name = e->addr[0] ? e->addr : e->subject;
@@ -287,7 +286,7 @@ void event_describe(const struct model *m, const struct event *e,
 	const struct problem one = numbers_of(e), all = {.count = e->servers};
 	struct format_ctx s = {.who = name};
 
-	name_of(m, e, name, sizeof(name));
+	event_who(m, e, name, sizeof(name));
 	if (predicates[e->kind]) {
 		s.said = detail_of(m, e, detail);
 		describe_by_sentinels(&s, e, out);
@@ -331,7 +330,7 @@ bool event_describe_subject(const struct model *m, const struct event *e,
 {
 	char name[ENDPOINT_TEXT_BYTES + 16], detail[EVENT_DESCRIPTION_BYTES];
 
-	name_of(m, e, name, sizeof(name));
+	event_who(m, e, name, sizeof(name));
 	if (e->kind == EVENT_SDOWN || e->kind == EVENT_SDOWN_OVER)
 		text_format(out, EVENT_DESCRIPTION_BYTES, "%s %s", name,
 			    e->kind == EVENT_SDOWN ? "does not answer" : "is back");
@@ -364,7 +363,7 @@ bool event_describe_past(const struct model *m, const struct event *e,
 	char name[ENDPOINT_TEXT_BYTES + 16];
 	const struct problem numbers = numbers_of(e);
 
-	name_of(m, e, name, sizeof(name));
+	event_who(m, e, name, sizeof(name));
 	return past[e->kind] && sentence_of(e) == sentences[e->kind] &&
 	       problem_expand_template(&(struct format_ctx){.who = name, .said = e->detail},
 				       &numbers, past[e->kind], out, EVENT_DESCRIPTION_BYTES);

@@ -12,6 +12,8 @@
 /* Describes the event in one sentence, with full addresses. short_names_apply can shorten them. */
 void event_describe(const struct model *m, const struct event *e,
 		    char out[static EVENT_DESCRIPTION_BYTES]);
+/* Writes the {who} of the event's sentence, such as "Sentinel 127.0.0.1:26380". */
+void event_who(const struct model *m, const struct event *e, char *out, size_t size);
 /*
  * Writes only the event's subject, for a narrow row that would cut it off the end of the sentence.
  * Returns false, with `out` unchanged, for kinds that have no such short form.

@@ -75,6 +75,7 @@ struct incident_fact {
 	int64_t from_ms, to_ms; /* on the model's clock */
 	int64_t extent;         /* keys of IF_LOSS, bytes of IF_MAYBE_LOSS; 0: not known */
 	const char *text;       /* "": withdrawn, or an unknown state */
+	size_t subject_bytes;   /* of IF_RESTART: the length of the name that begins `text` */
 	const char *evidence;   /* "FILE:LINE" of a server log, or "" */
 };
 

@@ -1016,6 +1016,10 @@ static void add_event(const struct incident_scope *s, const struct server_faults
 
 	if (end && text_equal(end->detail, LOSS_END_WRITES_KEPT))
 		return;
+	if (fact.kind == IF_RESTART) {
+		event_who(s->m, e, text, sizeof(text));
+		fact.subject_bytes = strlen(text);
+	}
 	if (e->kind == EVENT_REPLICA_STUCK && e->what == WHAT_ELSE && e->servers <= 1)
 		describe_broken_link(e, fact.kind, text);
 	else

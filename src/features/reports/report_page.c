@@ -30,6 +30,7 @@ enum rank { RANK_ESSENTIAL, RANK_MAIN, RANK_FURTHER, RANK_MINOR, RANK_ROUTINE };
 struct item {
 	const struct incident_fact *fact; /* NULL: an event, which only the timeline has */
 	const char *text;
+	const char *predicate; /* the end of `text`, if it suits several subjects too; else NULL */
 	int64_t at_ms;
 	enum page_row row;
 	enum rank rank;
@@ -265,6 +266,22 @@ static bool belongs_in_timeline(const struct choice *c, const struct item *item)
 	return f->kind != IF_LINK || item->rank != RANK_ROUTINE;
 }
 
+/* Facts have the form "SUBJECT: PREDICATE", apart from those that give their subject's length.
+ * Short names have changed that length, so it is taken from the end. */
+static const char *find_predicate(const struct item *i)
+{
+	char text[SENTENCE_BYTES];
+	size_t len = strlen(i->text);
+
+	if (i->row == ROW_NOTES)
+		return NULL;
+	if (i->fact->subject_bytes == 0)
+		return strstr(i->text, ": ");
+	size_t bytes = strlen(report_fact_text(i->fact, text)) - i->fact->subject_bytes;
+
+	return bytes < len ? i->text + len - bytes : NULL;
+}
+
 static void add_fact(struct choice *c, const struct incident_fact *f)
 {
 	char text[SENTENCE_BYTES];
@@ -272,6 +289,7 @@ static void add_fact(struct choice *c, const struct incident_fact *f)
 
 	item->fact = f;
 	item->row = row_of(c, f);
+	item->predicate = find_predicate(item);
 	item->rank = rank_of(c, f, item->row);
 	item->is_in_timeline = belongs_in_timeline(c, item);
 }
@@ -633,14 +651,6 @@ static void add_date(const struct choice *c, const struct item *i, struct buf *o
 	buf_addch(out, ')');
 }
 
-/* Returns what follows the fact's subject, if it suits several subjects too; else NULL. */
-static const char *predicate_of(const struct item *i)
-{
-	if (i->row == ROW_NOTES)
-		return NULL;
-	return i->fact->kind == IF_RESTART ? strstr(i->text, " restarted") : strstr(i->text, ": ");
-}
-
 static bool says_the_same(const struct item *a, const struct item *b)
 {
 	if (!b->is_in_row || a->row != b->row || a->fact->time != b->fact->time ||
@@ -648,7 +658,7 @@ static bool says_the_same(const struct item *a, const struct item *b)
 		return false;
 	if (is_dated(a) && llabs(a->at_ms - b->at_ms) > POLL_SLACK_MS)
 		return false;
-	return predicate_of(a) && text_equal(predicate_of(a), predicate_of(b)) &&
+	return a->predicate && text_equal(a->predicate, b->predicate) &&
 	       strcmp(a->text, b->text) != 0;
 }
 
@@ -656,14 +666,14 @@ static bool says_the_same(const struct item *a, const struct item *b)
 static void add_joined(const struct item *first, struct item *rest, const struct item *end,
 		       struct buf *out)
 {
-	const char *predicate = predicate_of(first);
+	const char *predicate = first->predicate;
 
 	buf_add(out, first->text,
 		predicate ? (size_t)(predicate - first->text) : strlen(first->text));
 	for (struct item *i = rest; i < end; i++) {
 		if (!says_the_same(first, i))
 			continue;
-		buf_addf(out, ", %.*s", (int)(predicate_of(i) - i->text), i->text);
+		buf_addf(out, ", %.*s", (int)(i->predicate - i->text), i->text);
 		i->is_in_row = false;
 	}
 	buf_addstr(out, predicate ? predicate : "");

@@ -121,6 +121,7 @@ struct incident_fact *log_fact(struct log_replay *r, enum fact_kind kind,
 				     .deployment_id = n->deployment_id,
 				     .node_id = n->id,
 				     .repeats = e->repeats,
+				     .subject_bytes = kind == IF_RESTART ? strlen(n->name) : 0,
 				     .from_ms = e->at_ms,
 				     .to_ms = e->at_ms + e->span_ms,
 				     .evidence = server_logs_place(r->logs, e, place)};
