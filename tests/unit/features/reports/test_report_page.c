@@ -645,6 +645,20 @@ static void a_silence_before_a_restart_gets_no_guess(void **state)
 	expect("21003: out of contact with redoubt, and later restarted", "hung");
 }
 
+static void simultaneous_restarts_share_a_sentence(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	tick(&w, 20000);
+	info_replica_as(&w, id_at(&w, NEW), "standalone", 77, HOST, OLD, 5000,
+			"master_link_status:up\r\n");
+	info_replica_as(&w, id_at(&w, OTHER), "standalone", 78, HOST, OLD, 5000,
+			"master_link_status:up\r\n");
+	write_page(&w);
+	expect("21002, 21003 restarted", "; 21003 restarted");
+}
+
 static void the_end_of_a_hang_is_no_slowness(void **state)
 {
 	struct world w = standalone_world();
@@ -1065,6 +1079,7 @@ int main(void)
 	    cmocka_unit_test(the_pause_of_a_backup_blocks_a_second_master),
 	    cmocka_unit_test(a_returning_cluster_master_aborts_no_failover),
 	    cmocka_unit_test(a_promotion_during_a_silence_has_no_exact_time),
+	    cmocka_unit_test(simultaneous_restarts_share_a_sentence),
 	    cmocka_unit_test(the_end_of_a_hang_is_no_slowness),
 	    cmocka_unit_test(kept_writes_are_not_also_lost),
 	    cmocka_unit_test(a_removed_shard_can_lose_all_keys),
