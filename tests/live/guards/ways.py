@@ -93,7 +93,7 @@ class Operator:
         try:
             while data := os.read(ours, 1 << 16):
                 output += data.decode(errors="replace")
-                if prompt := re.search(r"Type (\S+) [^\n]*leaves: \Z", output):
+                if prompt := re.search(r"Type (\S+) [^\n]*cancels: \Z", output):
                     os.write(ours, answer(prompt[1]).encode() + b"\n")
         except OSError:  # the terminal has no writer left
             pass
