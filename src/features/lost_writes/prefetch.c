@@ -179,8 +179,8 @@ static void forget_former_replicas(struct watched_master *w)
 		const struct node *n = model_node(model_of(w), p->replicas[i].node_id);
 
 		if (!n || (n->group_id != w->group_id &&
-			   (p->replicas[i].promoted_ms != 0 || p->replicas[i].offset == 0 ||
-			    !node_says_master(n))))
+			   (p->replicas[i].promoted_ms != 0 ||
+			    !replica_progress_is_known(&p->replicas[i]) || !node_says_master(n))))
 			p->replicas[i] = p->replicas[--p->count];
 	}
 }

@@ -76,9 +76,14 @@ void replica_progress_acknowledged(struct replica_progress *r, int64_t offset, i
 		advance(r, offset, false, now_ms);
 }
 
+bool replica_progress_is_known(const struct replica_progress *r)
+{
+	return r->reported_ms != 0;
+}
+
 void replica_progress_promoted(struct replica_progress *r, int64_t now_ms)
 {
-	if (r->offset > 0 && r->promoted_ms == 0)
+	if (replica_progress_is_known(r) && r->promoted_ms == 0)
 		r->promoted_ms = now_ms;
 }
 

@@ -16,9 +16,9 @@
 
 struct replica_progress {
 	uint32_t node_id;
-	int64_t offset;      /* the replica's replication offset; 0: not known */
+	int64_t offset;      /* the replica's replication offset; 0: none yet */
 	int64_t moved_ms;    /* when the offset last grew */
-	int64_t reported_ms; /* when the replica last reported it */
+	int64_t reported_ms; /* when the replica last reported it; 0: not known */
 	int advances;        /* consecutive reports with a higher offset, before any repeats */
 	int repeats;         /* separate reports of that offset since it grew */
 	/* Time since which the replica has lagged without progress; 0: no lag. */
@@ -48,6 +48,8 @@ void replica_progress_master_at(struct progress *p, int64_t offset, int64_t now_
 void replica_progress_reported(const struct progress *p, struct replica_progress *r, int64_t offset,
 			       int64_t now_ms);
 void replica_progress_acknowledged(struct replica_progress *r, int64_t offset, int64_t now_ms);
+/* True if an offset was reported and not forgotten since. That of a new replica may be 0. */
+bool replica_progress_is_known(const struct replica_progress *r);
 void replica_progress_promoted(struct replica_progress *r, int64_t now_ms);
 /* For a replica that has stopped, left or begun a resync: its offset is no evidence. That lasts for ack_ms, because after a diskless sync the master sends nothing until the next acknowledgement. */
 void replica_progress_forget(struct replica_progress *r, int64_t now_ms);

@@ -101,6 +101,23 @@ static void long_silence_counts_until_it_is_old(void **state)
 	assert_true(replica_progress_summarize(&p, 2000).has_promoted);
 }
 
+/* A new replica reports offset 0 until its master's first write or PING. */
+static void a_promotion_counts_only_for_a_known_replica(void **state)
+{
+	struct progress p = {0};
+	struct replica_progress *r = replica_progress_of(&p, 1);
+
+	(void)state;
+	replica_progress_promoted(r, 1000);
+	assert_int_equal(r->promoted_ms, 0);
+	replica_progress_reported(&p, r, 0, 2000);
+	replica_progress_promoted(r, 3000);
+	assert_int_equal(r->promoted_ms, 3000);
+	replica_progress_forget(r, 4000);
+	replica_progress_promoted(r, 5000);
+	assert_int_equal(r->promoted_ms, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -110,6 +127,7 @@ int main(void)
 	    cmocka_unit_test(a_stall_right_after_a_resync_is_no_evidence),
 	    cmocka_unit_test(only_a_steady_flow_can_stop),
 	    cmocka_unit_test(long_silence_counts_until_it_is_old),
+	    cmocka_unit_test(a_promotion_counts_only_for_a_known_replica),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
