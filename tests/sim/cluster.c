@@ -87,12 +87,16 @@ static void add_line(struct buf *out, const struct server *observer, const struc
 	bool is_master = s == s->group->master || s->deposed;
 	int64_t pong_ms = wall_ms - stable_random(observer->index + (unsigned)(wall_ms / 1000),
 						  s->index, (unsigned)s->world->timeout_ms / 2 + 1);
-	int64_t ping_ms = s->down_since_ms ? wall_ms - (now_ms - s->down_since_ms) : 0;
+	int64_t ping_ms = 0;
 
+	if (s->down_since_ms) {
+		ping_ms = wall_ms - cluster_ping_age_ms(s, now_ms);
+		pong_ms = wall_ms - (now_ms - s->down_since_ms) - 100;
+	}
 	buf_addf(out, "%s %s:%d@%d ", s->id, s->host, s->port, s->port + 10000);
 	add_flags(out, observer, s, now_ms);
 	buf_addf(out, " %s %lld %lld %lld %s%s", is_master ? "-" : s->group->master->id,
-		 (long long)ping_ms, (long long)(ping_ms ? ping_ms - 100 : pong_ms),
+		 (long long)ping_ms, (long long)pong_ms,
 		 (long long)(s->deposed ? s->epoch : s->group->epoch),
 		 s->down_since_ms && s != observer ? "disconnected" : "connected",
 		 buf_str(&s->slots));

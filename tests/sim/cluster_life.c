@@ -82,10 +82,21 @@ void cluster_migrate(struct world *w, unsigned first, unsigned last, struct serv
 /* --- failures --- */
 
 /* Nodes are pinged every half timeout, so detection times vary by that much. */
+static int64_t pinged_after_ms(const struct server *s)
+{
+	return stable_random(s->index, 2, (unsigned)s->world->timeout_ms / 2 + 1);
+}
+
 static int64_t suspected_after_ms(const struct server *s)
 {
-	return s->world->timeout_ms +
-	       stable_random(s->index, 2, (unsigned)s->world->timeout_ms / 2 + 1);
+	return pinged_after_ms(s) + s->world->timeout_ms;
+}
+
+int64_t cluster_ping_age_ms(const struct server *s, int64_t now_ms)
+{
+	int64_t age_ms = now_ms - s->down_since_ms - pinged_after_ms(s);
+
+	return age_ms > 0 ? age_ms : 0;
 }
 
 bool cluster_suspects(const struct server *observer, const struct server *s, int64_t now_ms)

@@ -97,6 +97,8 @@ void cluster_found(struct server *s);
 void cluster_migrate(struct world *w, unsigned first, unsigned last, struct server *to);
 /* True if the observer flags s as PFAIL. Observers detect a failure at different times. */
 bool cluster_suspects(const struct server *observer, const struct server *s, int64_t now_ms);
+/* For a node that is down. Its peers suspect it once that age exceeds the timeout. */
+int64_t cluster_ping_age_ms(const struct server *s, int64_t now_ms);
 
 /* sentinel_life.c: failure detection and failover by Sentinels */
 
