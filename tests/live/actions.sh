@@ -131,7 +131,7 @@ recorded_menu() {
 	timeout 60 "$REDOUBT" --replay "$WORK/a.rec" --dump 120x40 --keys a
 }
 says_replay() {
-	recorded_menu | grep ': a replay'
+	recorded_menu | grep "$REFUSED_IN_REPLAY"
 }
 wait_check 60 "a recording: the menu says why nothing can be done" says_replay
 
