@@ -189,14 +189,9 @@ static bool matters_in_any_role(const struct node *n, enum server_config c)
 	}
 }
 
-bool server_config_matters(const struct model *m, const struct node *n, enum server_config c)
+static bool explains_address(const struct model *m, const struct node *n, enum server_config c)
 {
-	if (n->info_at_ms == 0 || n->is_sentinel)
-		return false;
 	switch (c) {
-	case CONFIG_NODE_TIMEOUT:
-		return has_lost_its_master(n) || has_stalled_in_cluster(n) ||
-		       address_has_moved(m, n) || bus_report_is_overdue(m, n);
 	case CONFIG_REPLICA_ANNOUNCE_IP:
 	case CONFIG_REPLICA_ANNOUNCE_PORT:
 	case CONFIG_CLUSTER_ANNOUNCE_IP:
@@ -205,6 +200,19 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	case CONFIG_ANNOUNCE_BUS_PORT:
 	case CONFIG_CLUSTER_PORT:
 		return bus_port_is_in_doubt(m, n);
+	default:
+		return false;
+	}
+}
+
+bool server_config_matters(const struct model *m, const struct node *n, enum server_config c)
+{
+	if (n->info_at_ms == 0 || n->is_sentinel)
+		return false;
+	switch (c) {
+	case CONFIG_NODE_TIMEOUT:
+		return has_lost_its_master(n) || has_stalled_in_cluster(n) ||
+		       address_has_moved(m, n) || bus_report_is_overdue(m, n);
 	case CONFIG_VALIDITY_FACTOR:
 		return has_lost_its_master(n);
 	case CONFIG_SLOW_LOG_US:
@@ -250,7 +258,7 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	case CONFIG_LOOPBACK:
 		return n->link.open;
 	default:
-		return matters_in_any_role(n, c) || is_compared(n, c);
+		return matters_in_any_role(n, c) || explains_address(m, n, c) || is_compared(n, c);
 	}
 }
 

@@ -556,7 +556,7 @@ static void update_tracker(struct write_set *s)
 		write_buffer_free(s->buffer);
 		s->buffer = NULL;
 	}
-	if (s->buffer && !s->tracker && !s->divergence.is_tentative &&
+	if (s->buffer && s->stream && !s->tracker && !s->divergence.is_tentative &&
 	    (!s->stream->lacks_slot || s->stream->was_admitted))
 		s->tracker = conflict_tracker_new(s);
 	if (!s->buffer) {
@@ -617,7 +617,7 @@ void write_set_tick(struct write_set *s, int64_t now_ms)
 	if (s->divergence.is_tentative && s->facts.state != LOST_WRITES_NONE)
 		resolve_tentative(s, now_ms);
 	update_tracker(s);
-	if (!s->buffer)
+	if (!s->buffer || !s->stream)
 		return;
 	if (s->facts.state != LOST_WRITES_GROWING) {
 		if (write_set_is_undecided(s) && !s->busy && now_ms >= s->decide_by_ms)

@@ -204,7 +204,9 @@ static void a_master_that_saves_nothing_gets_its_replicas_save_points(void **sta
 	apply_array_reply(&w, 21002, ASK_SETTINGS, "save,3600 1");
 	assert_int_equal(first_remedy(&w, "nothing-saved", &leads), REMEDY_CONFIG_SET);
 	assert_string_equal(leads.items[0].value, "3600 1");
-	assert_has(find_finding(&w, "nothing-saved")->advice, "CONFIG SET save '3600 1'");
+	const struct finding *unsaved = find_finding(&w, "nothing-saved");
+
+	assert_has(unsaved ? unsaved->advice : "", "CONFIG SET save '3600 1'");
 	world_end(&w);
 }
 

@@ -437,7 +437,7 @@ static void a_stored_plan_lasts_an_hour(void **state)
 	stop_first_host();
 	snprintf(text, sizeof(text),
 		 "redoubt planned stops 1\nstop 1x drain\nstop %lld drain anna 10.0.0.1:7001\n",
-		 (long long)(clock_wall_ms() - PLANNED_STOP_MS + 10000));
+		 (long long)clock_wall_ms() - PLANNED_STOP_MS + 10000);
 	rig_write_file("redoubt/planned-stops", text);
 	rig_pass(3000);
 	assert_no_order(p);

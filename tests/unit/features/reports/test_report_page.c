@@ -1047,6 +1047,13 @@ static void a_full_disk_leaves_no_guess_at_a_password(void **state)
 	expect("its last save to disk failed", "password");
 }
 
+static int free_page(void **state)
+{
+	(void)state;
+	buf_free(&page);
+	return 0;
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -1106,8 +1113,5 @@ int main(void)
 	    cmocka_unit_test(a_fault_before_the_start_leaves_the_data_unknown),
 	    cmocka_unit_test(the_outage_of_a_removed_shard_is_not_the_clusters),
 	};
-	int failed = cmocka_run_group_tests(tests, NULL, NULL);
-
-	buf_free(&page);
-	return failed;
+	return cmocka_run_group_tests(tests, NULL, free_page);
 }
