@@ -175,7 +175,7 @@ static int widest_name(const struct memory_view *mv)
 static void set_columns(const struct memory_view *mv, struct table_column out[static COLUMNS])
 {
 	static const struct table_column columns[COLUMNS] = {
-	    [NAME] = {"prefix", 24, 80},
+	    [NAME] = {"prefix", 24, 80, .rank = 0},
 	    [DB] = {"db", 3, .rank = 1, .right = true},
 	    [BYTES] = {"bytes", 8, .right = true},
 	    [SHARE] = {"share", 6, .right = true},

@@ -19,6 +19,13 @@
 #include "tests/unit/helpers/places.h"
 #include "tests/unit/helpers/slow_stage.h"
 
+static const char *advice_of(const struct world *w, const char *id)
+{
+	const struct finding *f = find_finding(w, id);
+
+	return f ? f->advice : "";
+}
+
 static const char *const form_names[] = {
 #define FORM(id, ...) #id,
 #include "analysis/plan/plan_forms.h"
@@ -182,7 +189,7 @@ static void a_replica_beside_its_master_is_exchanged_if_that_helps(void **state)
 
 	(void)state;
 	assert_int_equal(first_remedy(&w, "replicas-with-master", &leads), REMEDY_SWAP_REPLICAS);
-	assert_has(find_finding(&w, "replicas-with-master")->advice, A ":7004 and " B ":7006");
+	assert_has(advice_of(&w, "replicas-with-master"), A ":7004 and " B ":7006");
 	world_end(&w);
 	w = PLACED(A, A);
 	assert_int_equal(first_remedy(&w, "replicas-with-master", &leads), REMEDY_NEW_SERVER);
@@ -204,9 +211,7 @@ static void a_master_that_saves_nothing_gets_its_replicas_save_points(void **sta
 	apply_array_reply(&w, 21002, ASK_SETTINGS, "save,3600 1");
 	assert_int_equal(first_remedy(&w, "nothing-saved", &leads), REMEDY_CONFIG_SET);
 	assert_string_equal(leads.items[0].value, "3600 1");
-	const struct finding *unsaved = find_finding(&w, "nothing-saved");
-
-	assert_has(unsaved ? unsaved->advice : "", "CONFIG SET save '3600 1'");
+	assert_has(advice_of(&w, "nothing-saved"), "CONFIG SET save '3600 1'");
 	world_end(&w);
 }
 
