@@ -108,7 +108,7 @@ dist_pkgdata_SCRIPTS = scripts/demo-break
 # With their folder: README.md's links to them hold.
 nobase_dist_doc_DATA = LICENSE NEWS README.md \
 	docs/README.md docs/administration.md docs/config.md docs/connecting.md docs/data-loss.md docs/doctor.md \
-	docs/failover.md docs/getting-started.md docs/history.md docs/kubernetes.md docs/latency.md docs/memory.md docs/monitoring.md \
+	docs/failover.md docs/getting-started.md docs/history.md docs/kubernetes.md docs/latency.md docs/memory.md docs/monitoring.md docs/scripting.md \
 	docs/options.md docs/problems.md docs/rare-cases.md docs/recovery.md docs/runbook.md docs/screens.md docs/security.md \
 	docs/troubleshooting.md docs/annotated.svg docs/dashboard.svg docs/dialog.svg docs/failover.svg \
 	docs/lag.svg docs/partition.svg docs/plan.svg docs/slots.svg docs/redoubt.schema.json docs/dev/architecture.md \

@@ -165,7 +165,7 @@ done
 
 # --- examples --------------------------------------------------------------------------------------
 
-# Each example with jq in docs/monitoring.md runs on recordings in place of a server, and finds something in one.
+# Each example with jq in docs/scripting.md runs on recordings in place of a server, and finds something in one.
 recordings=(
 	"sentinel-crash.rec --at 2026-11-21T16:50:15Z"
 	"sentinel-split.rec --at 2026-11-21T20:27:30Z"
@@ -188,12 +188,12 @@ finds_something() {
 if command -v jq >/dev/null 2>&1; then
 	mkdir "$work/examples"
 	awk -v to="$work/examples/" '/^```/ { inside = !inside; block++; next } inside { print >(to block) }' \
-		docs/monitoring.md
+		docs/scripting.md
 	for example in $(grep -l 'jq ' "$work"/examples/*); do
 		if finds_something "$example"; then
-			echo "ok - an example of docs/monitoring.md: $(sed -n '2s/^ *//p' "$example")"
+			echo "ok - an example of docs/scripting.md: $(sed -n '2s/^ *//p' "$example")"
 		else
-			fail "docs/monitoring.md: $(cat "$example"): ${said:-finds nothing}"
+			fail "docs/scripting.md: $(cat "$example"): ${said:-finds nothing}"
 		fi
 	done
 else

@@ -2,7 +2,7 @@
 import re
 import signal
 
-# From docs/monitoring.md.
+# From docs/scripting.md.
 UNCHANGED_STATUSES = {3, 4, 5, 6, 9}
 UNKNOWN_STATUS = 7
 STATUSES = {0, UNKNOWN_STATUS, 8, 129, 130, 143} | UNCHANGED_STATUSES
