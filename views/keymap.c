@@ -135,7 +135,7 @@ static int check_needed(const struct keymap *m, enum command command, struct buf
 
 /* Since the first release. */
 static const enum command newer[] = {CMD_ALL_EVENTS, CMD_PICTURE, CMD_BY, CMD_PROBLEMS, CMD_COPY, CMD_INFO,
-				     CMD_CANCEL_DEMOTION, CMD_DEMO_CRASH, CMD_CLI, CMD_SPAN};
+				     CMD_CANCEL_DEMOTION, CMD_DEMO_CRASH, CMD_CLI, CMD_SPAN, CMD_MEMKEYS};
 
 static bool file_has(const struct keymap *m, uint32_t key)
 {

@@ -156,6 +156,22 @@ static void newer_keys_yield(void **state)
 	checked(&m, 4, "all-events: e is a key of failover: give that another one");
 }
 
+/* Any character that 1.0 left free may be in a user's file, so each command added since must yield. */
+static void keys_that_were_free_stay_usable(void **state)
+{
+	static const char first_keys[] = "1234567890L[]gGz/sSbe+=-rfcaAnN}{><^$:wpt?qhjkl";
+	(void)state;
+	for (char key[2] = "!"; key[0] <= '~'; key[0]++) {
+		struct keymap m = *keymap_builtin();
+		if (strchr(first_keys, key[0]) != NULL)
+			continue;
+		takes(&m, "zoom", key, 1);
+		keymap_yield(&m);
+		checked(&m, 0, "");
+		assert_int_equal(keymap_command(&m, (uint32_t)key[0], false), CMD_ZOOM);
+	}
+}
+
 /* What is printed is taken again, and makes the same map. */
 static void printed(void **state)
 {
@@ -191,6 +207,7 @@ int main(void)
 		cmocka_unit_test(dangerous_ones_need_no_control_key),
 		cmocka_unit_test(other_keys), cmocka_unit_test(errors),
 		cmocka_unit_test(printed),    cmocka_unit_test(newer_keys_yield),
+		cmocka_unit_test(keys_that_were_free_stay_usable),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
