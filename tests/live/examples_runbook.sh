@@ -30,7 +30,8 @@ write_to() {
 }
 
 scene_losses() {
-	command -v curl >/dev/null && command -v jq >/dev/null || skip_all "it needs curl and jq"
+	command -v curl >/dev/null || skip_all "curl is not installed"
+	command -v jq >/dev/null || skip_all "jq is not installed"
 	use_passwords
 	stage_sentinel
 	redoubt --serve db1:26379 >/dev/null 2>&1 &
