@@ -12,6 +12,7 @@ M=${PORTS[0]} R=${PORTS[1]} S=${PORTS[2]} A=${PORTS[3]} B=${PORTS[4]} C=${PORTS[
 # reports PORT PROBLEM REGEX
 reports() { once_holds "any(.alerts[]; .problem == \"$2\" and (.message | test(\"$3\")))" "127.0.0.1:$1"; }
 lacks() { once_holds ".health != \"unknown\" and all(.alerts[]; .problem != \"$2\")" "127.0.0.1:$1"; }
+is_linked() { cli "$1" cluster nodes | grep -q "127\.0\.0\.1:$2@.* connected"; }
 # repeat PORT COMMAND...: sets CLIENT.
 repeat() {
 	REDISCLI_AUTH=$PASSWORD "$REDIS_CLI" -p "$1" -r 2000 -i 0.05 "${@:2}" >/dev/null 2>&1 </dev/null &
@@ -81,6 +82,8 @@ wait_check 40 "a master that announces a wrong address" reports "$C" announces-w
 cli "$C" config set cluster-announce-ip 127.0.0.1 >/dev/null
 wait_check 30 "until it is corrected" lacks "$C" announces-wrong
 
+# A peer learns the corrected address only from the node's next ping, and buffers nothing for it until then.
+wait_for 70 "its peer connects again" is_linked "$A" "$C"
 pause_node "$C"
 cli "$A" eval "for i = 1, 300 do redis.call('publish', 'news', string.rep('x', 100000)) end" 0 >/dev/null
 cli "$A" config set maxmemory-policy allkeys-lru maxmemory 10mb >/dev/null
