@@ -7,6 +7,7 @@
 A command must exit with 0, the last command with STATUS, and a command before `echo $?` with the status on the page.
 Each line of output on the page must be printed by its command, apart from MASKS. Other lines may be printed too.
 """
+import contextlib
 import os
 import re
 import shlex
@@ -20,6 +21,7 @@ BLOCK = re.compile(r"^(?P<indent> *)<!-- example (?P<scene>\S+) (?P<name>\S+) --
                    re.MULTILINE | re.DOTALL)
 SHOW_STATUS = "echo $?"
 END_OF_COMMAND = "\x1e"
+PROMPT_END = b"Ctrl-C cancels: "
 MASKS = [
     (r"\bdb\d\b|\b10\.0\.0\.\d+", "HOST"),
     (r"\b(?=[a-f]*\d)[0-9a-f]{6,}\b", "0"),
@@ -27,6 +29,7 @@ MASKS = [
     (r"\b(0 [hm] )?0 ?(µs|us|ms|s|min|m)\b", "DURATION"),
     (r"\b0 ?([kKMG]i?B|B|bytes?)\b", "SIZE"),
     (r"\b0[kM]\b", "0"),
+    (r"no write had to wait|writes (were paused|waited) for DURATION", "PAUSE"),
     (r"(\b0 \w+?)s\b", r"\1"),
     (r"[\s─━▁▂▃▄▅▆▇█├└]+", " "),
 ]
@@ -62,15 +65,34 @@ def split_session(text):
     return commands, outputs
 
 
-def run_session(commands):
-    """Runs them in one shell. Returns the output of each, and its exit status."""
-    script = f"mark() {{ local status=$?; echo {END_OF_COMMAND}$status; return $status; }}\n"
-    script += "".join(f"{command}\nmark\n" for command in commands)
+def run_script(script):
     # Not a pipe, which a command in the background would keep open.
     with tempfile.TemporaryFile("a+") as file:
         subprocess.run(["bash", "-c", script], stdin=subprocess.DEVNULL, stdout=file, stderr=file, timeout=180)
         file.seek(0)
-        text = file.read().replace(os.environ["HOME"], "/home/oncall")
+        return file.read()
+
+
+def run_in_terminal(script, answer):
+    outside, inside = os.openpty()
+    output = b""
+    with subprocess.Popen(["bash", "-c", script], stdin=inside, stdout=inside, stderr=inside):
+        os.close(inside)
+        with contextlib.suppress(OSError):  # the terminal's other side was closed
+            while data := os.read(outside, 65536):
+                output += data
+                if output.endswith(PROMPT_END):
+                    os.write(outside, f"{answer}\n".encode())
+    return output.decode().replace("\r\n", "\n")
+
+
+def run_session(commands):
+    """Runs them in one shell. Returns the output of each, and its exit status."""
+    script = f"mark() {{ local status=$?; echo {END_OF_COMMAND}$status; return $status; }}\n"
+    script += "".join(f"{command}\nmark\n" for command in commands)
+    answer = os.environ.get("ANSWER")
+    text = run_in_terminal(script, answer) if answer else run_script(script)
+    text = text.replace(os.environ["HOME"], "/home/oncall")
     parts = re.split(END_OF_COMMAND + r"(\d+)\n", text)
     if len(parts) <= 2 * len(commands):
         sys.exit(f"the shell ended early:\n{text}")

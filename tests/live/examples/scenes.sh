@@ -30,6 +30,7 @@ block() {
 
 # example NAME [STATUS]: runs a console block, whose last command must exit with STATUS (default 0). A failure ends the scene.
 # VARIES=REGEX before the call names lines of the page that are not always printed.
+# ANSWER=TEXT runs the block in a terminal, and types that text at each of redoubt's prompts.
 example() {
 	judge_example 1 "$@"
 }
@@ -43,7 +44,7 @@ judge_example() {
 	local attempts=$1 name=$2 attempt errors
 	echo "$SCENE $name" >>"$USED_BLOCKS"
 	for ((attempt = 1; ; attempt++)); do
-		errors=$(VARIES=${VARIES:-} page run "$SCENE" "$name" "${3:-0}" 2>&1) && break
+		errors=$(page run "$SCENE" "$name" "${3:-0}" 2>&1) && break
 		[ "$attempt" -lt "$attempts" ] || bail "$SCENE $name" "$errors"
 		note_retry "$SCENE $name: ${errors%%$'\n'*}"
 		sleep $((2 * attempt))
