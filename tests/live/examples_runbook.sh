@@ -7,6 +7,8 @@
 scene_dead_master() {
 	use_passwords
 	stage_sentinel
+	# Servers that started just before the outage look as if they had restarted during it.
+	await_reply db3:6379 'uptime_in_seconds:[0-9]{2}' info server
 	kill_node db1:26379
 	kill_node db2:26379
 	kill_node db1:6379
