@@ -9,20 +9,19 @@ static const char intro[] =
     "<!-- Made by `make docs` from the rules in src/features/doctor: change them, not this file. "
     "-->\n"
     "# Doctor checks\n\n"
-    "The doctor finds risks before they cause an outage. Findings appear on screen `8`,\n"
-    "in `--once` and in JSON. They never change the health or the exit status.\n"
-    "At equal severity, findings about the present precede advice on the setup.\n\n"
-    "Some checks need [`CONFIG GET`](security.md#settings-of-the-servers). To hide a finding,\n"
-    "add its id to [`mute-findings`](config.md#ui).\n";
+    "The doctor reports **findings**: risks that have done no harm yet. Press `8` to see them.\n"
+    "`--once` and its JSON list them too. Findings never change the health or the exit status.\n\n"
+    "Some checks need the permission for [`CONFIG GET`](security.md#settings-of-the-servers).\n"
+    "To hide a finding, add its heading on this page to [`mute-findings`](config.md#ui):\n\n"
+    "```ini\n[ui]\nmute-findings = one-host, memory-unlimited\n```\n";
 
+/* A source in the code of Redis is for developers, so only the screen shows it. */
 static void source(struct buf *out, const char *text)
 {
 	if (strncmp(text, "https://", 8) == 0)
 		buf_addf(out, "([Reference](%s))\n", text);
 	else if (strncmp(text, "docs/", 5) == 0)
 		buf_addf(out, "([%s](%s))\n", text + 5, text + 5);
-	else
-		buf_addf(out, "(Redis: `%s`)\n", text);
 }
 
 static void rule(struct buf *out, const struct doctor_rule *r)

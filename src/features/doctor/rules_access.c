@@ -78,18 +78,18 @@ static const struct doctor_rule rules[] = {
     {.id = "masterauth",
      .severity = FINDING_CRITICAL,
      .what = "a replica cannot log in to its master",
-     .why = "It gets no data, and cannot be promoted.",
-     .advice = "CONFIG SET masterauth <password>, then <rewrite>, on every server: a master "
-	       "needs it after a failover",
+     .why = "The replica gets no data, and cannot be promoted.",
+     .advice = "CONFIG SET masterauth <password>, then <rewrite>, on every server. The master "
+	       "needs it too, because it can become a replica",
      .source = "replication.c:syncWithMaster",
      .of_node = cannot_log_in},
     {.id = "auth-pass",
      .severity = FINDING_CRITICAL,
      .what = "Sentinels cannot log in to a server",
-     .why = "They consider it down: a healthy master is replaced, or a dead one is not.",
-     .advice = "SENTINEL SET <name> auth-pass <password> on each Sentinel; before 7.0 also CLIENT "
-	       "KILL TYPE "
-	       "normal on that server, or they never log in again",
+     .why = "The Sentinels treat that server as down. They replace a healthy master, or fail to "
+	    "replace a dead one.",
+     .advice = "SENTINEL SET <name> auth-pass <password> on each Sentinel. Before 7.0, also run "
+	       "CLIENT KILL TYPE normal on that server, so that the Sentinels log in again",
      .source = "sentinel.c:sentinelSendAuthIfNeeded",
      .of_node = sentinels_cannot_log_in},
     {.id = "no-password",
@@ -110,7 +110,7 @@ static const struct doctor_rule rules[] = {
     {.id = "sentinel-no-password",
      .severity = FINDING_WARNING,
      .what = "a Sentinel that others reach requires neither a password nor TLS",
-     .why = "Whoever reaches its port can fail over, and lead clients to another master.",
+     .why = "Anyone who reaches the port can start a failover, and send clients to another master.",
      .advice = "1. Have clients log in to Sentinels as user default with the new password; until "
 	       "it is set, any works\n"
 	       "2. On each Sentinel: SENTINEL CONFIG SET sentinel-pass <password>\n"

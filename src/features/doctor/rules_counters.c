@@ -62,7 +62,8 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_INFO,
      .topic = FINDING_PAST,
      .what = "a Sentinel has been in TILT mode",
-     .why = "It stalled for 2 s, or its clock jumped. Each time it cannot fail over for 30 s.",
+     .why = "The Sentinel stalled for 2 s, or its clock jumped. Each time, it cannot fail over for "
+	    "30 s.",
      .advice = "look for +tilt in its log; check its CPU limit, disk, DNS and clock",
      .source = "INFO sentinel_total_tilt",
      .of_node = tilted},

@@ -37,8 +37,8 @@ static const struct doctor_rule rules[] = {
     {.id = "members-differ",
      .severity = FINDING_WARNING,
      .what = "a replica differs from its master in modules, settings or ACL rules",
-     .why = "These are not replicated, so a failover changes them for clients. A replica that "
-	    "lacks a module can crash in a full resync.",
+     .why = "Modules, settings and ACLs are not replicated, so clients get different ones after a "
+	    "failover. A replica that lacks a module can crash in a full resync.",
      .advice = "make them equal (loadmodule, CONFIG SET, ACL SETUSER), then <rewrite> or ACL "
 	       "SAVE; or mute this finding",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",

@@ -171,7 +171,7 @@ static const struct doctor_rule rules[] = {
 	 "A master that stalls or is cut off for longer than down-after-milliseconds (in a "
 	 "cluster: cluster-node-timeout) counts as dead. Each such failover can lose writes, and "
 	 "the load moves to the new master.",
-     .advice = "fix the cause of the stalls (press L); until then raise that setting above the "
+     .advice = "fix the cause of the stalls (press L). Until then, raise that timeout above the "
 	       "longest stall, on each Sentinel or cluster node",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
      .of_group = has_needless_failovers},
@@ -181,19 +181,17 @@ static const struct doctor_rule rules[] = {
      .what = "the longest stall of the last 24 hours took more than half of "
 	     "down-after-milliseconds (in "
 	     "a cluster: cluster-node-timeout)",
-     .why = "A stall that is twice as long is mistaken for a crash: the master is replaced for "
-	    "nothing, "
-	    "and writes can be lost.",
-     .advice = "fix the cause of the stalls (press L); else raise that setting to twice the "
-	       "longest stall",
+     .why = "A stall twice as long is mistaken for a crash. The needless failover can lose writes.",
+     .advice =
+	 "fix the cause of the stalls (press L), or raise that timeout to twice the longest stall",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
      .of_node = has_long_stall},
     {.id = "fsync-late",
      .severity = FINDING_WARNING,
      .topic = FINDING_PAST,
      .what = "an fsync of the append-only file exceeds 2 s, once an hour or more often",
-     .why = "The server then writes without waiting for it, and can stall until the disk is "
-	    "done. A power cut loses more than a second of writes.",
+     .why = "The server then writes without waiting for the fsync, and can stall on the disk. A "
+	    "power cut loses more than a second of writes.",
      .advice = "see what else writes to that disk, or give the server a faster one",
      .source = "aof.c:flushAppendOnlyFile",
      .of_node = fsyncs_late},
@@ -207,8 +205,7 @@ static const struct doctor_rule rules[] = {
      .of_group = slow_log_off},
     {.id = "latency-monitor-off",
      .severity = FINDING_INFO,
-     .what = "a master had a stall that no command or fork explains, and its "
-	     "latency-monitor-threshold is 0",
+     .what = "a master had an unexplained stall, and its latency-monitor-threshold is 0",
      .why = "Stalls caused by the disk, expiry or eviction are not in the slow log. With the "
 	    "monitor on, LATENCY LATEST names them afterwards.",
      .advice = "CONFIG SET latency-monitor-threshold 100 on each data node",

@@ -99,16 +99,15 @@ static const struct doctor_rule rules[] = {
     {.id = "queue-evicted",
      .severity = FINDING_WARNING,
      .what = "a server with a queue evicts any key when its memory is full",
-     .why = "Whole queues can be deleted, with all that waits in them.",
-     .advice = "CONFIG SET maxmemory <more> if it is full, or writes are refused immediately; then "
-	       "CONFIG "
-	       "SET maxmemory-policy noeviction",
+     .why = "Eviction can delete whole queues, with all their waiting jobs.",
+     .advice = "if the memory is full, first CONFIG SET maxmemory <more>, or the next step blocks "
+	       "writes. Then CONFIG SET maxmemory-policy noeviction",
      .source = "https://redis.io/docs/latest/develop/reference/eviction/",
      .of_node = evicts_queue},
     {.id = "cache-refuses",
      .severity = FINDING_INFO,
-     .what = "a server whose keys nearly all expire refuses writes when its memory is full",
-     .why = "A cache can go on by deleting what expires soonest.",
+     .what = "a server looks like a cache, but refuses writes when its memory is full",
+     .why = "A cache can keep accepting writes by evicting the keys that expire soonest.",
      .advice = "CONFIG SET maxmemory-policy volatile-ttl, if all these keys can be rebuilt",
      .source = "https://redis.io/docs/latest/develop/reference/eviction/",
      .of_node = cache_never_evicts},
@@ -122,7 +121,8 @@ static const struct doctor_rule rules[] = {
     {.id = "huge-pages",
      .severity = FINDING_INFO,
      .what = "a server uses transparent huge pages, on a Linux before 5.8",
-     .why = "While it saves, each small write can copy 2 MB: it is slow and needs more memory.",
+     .why = "During a save, each small write can copy 2 MB. That slows the server, and takes more "
+	    "memory.",
      .advice =
 	 "disable-thp yes in its configuration file, then restart it; fail over first if it is "
 	 "a master",

@@ -221,17 +221,17 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_CRITICAL,
      .topic = FINDING_PRESENT,
      .what = "a server cannot save its data",
-     .why = "After a crash its last data are gone, and by default a master that cannot save "
-	    "refuses writes.",
-     .advice = "check its disk (df -h) and its log, then BGSAVE; where the log shows \"Cannot "
-	       "allocate memory\", sysctl vm.overcommit_memory=1 first",
+     .why = "A crash loses the unsaved data. By default, a master that cannot save also refuses "
+	    "writes.",
+     .advice = "check its disk (df -h) and its log, then BGSAVE. If the log shows \"Cannot "
+	       "allocate memory\", run sysctl vm.overcommit_memory=1 first",
      .source = "rdb.c:backgroundSaveDoneHandler",
      .of_node = cannot_save},
     {.id = "memory-short",
      .severity = FINDING_WARNING,
      .topic = FINDING_PRESENT,
      .what = "memory is nearly full, and the server evicts nothing",
-     .why = "At 100 % it refuses writes.",
+     .why = "At maxmemory, the server refuses writes.",
      .advice = "CONFIG SET maxmemory <bytes>, or UNLINK keys",
      .when = WHEN_KEYS_FILL_MEMORY,
      .other_advice = "buffers fill it, not keys: the recovery plan (!) says how to free them",
@@ -256,11 +256,10 @@ static const struct doctor_rule rules[] = {
     {.id = "nothing-saved",
      .severity = FINDING_WARNING,
      .what = "a master saves nothing",
-     .why =
-	 "If it restarts faster than it is detected as down it comes back empty, or with the old "
-	 "file of its last full resync, and its replicas copy that.",
-     .advice = "CONFIG SET appendonly yes, then <rewrite>, or the setting is lost too; or "
-	       "keep its supervisor from starting it again, and stop it only with SHUTDOWN SAVE",
+     .why = "If the master restarts before it is detected as down, it returns empty or with an old "
+	    "file. Its replicas then copy that state.",
+     .advice = "CONFIG SET appendonly yes, then <rewrite> to keep the setting. Otherwise disable "
+	       "automatic restarts of the server, and stop it only with SHUTDOWN SAVE",
      .simpler_advice = advise_save_points,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = saves_nothing},
@@ -278,11 +277,10 @@ static const struct doctor_rule rules[] = {
      .topic = FINDING_PAST,
      .what =
 	 "a lone master started less than 15 minutes ago, empty and with a new append-only file",
-     .why =
-	 "If appendonly was switched on by that start, its keys are still in dump.rdb, until the "
-	 "next save overwrites it.",
-     .advice = "if it had keys before, back up dump.rdb now; start it from that file with "
-	       "appendonly no, then CONFIG SET appendonly yes",
+     .why = "If that start enabled appendonly, the old keys are only in dump.rdb. The next save "
+	    "overwrites that file.",
+     .advice = "if the server had keys before, back up dump.rdb now. Start the server from that "
+	       "file with appendonly no, then CONFIG SET appendonly yes",
      .source = "server.c:loadDataFromDisk",
      .of_node = started_with_new_aof},
     {.id = "clocks-apart",
@@ -310,9 +308,7 @@ static const struct doctor_rule rules[] = {
     {.id = "versions-apart",
      .severity = FINDING_INFO,
      .what = "a master and its replicas run different versions",
-     .why = "An older server cannot always read a newer one's data, so it may not be able to "
-	    "replicate after a "
-	    "failover.",
+     .why = "After a failover, an older server may be unable to replicate from a newer master.",
      .advice = "upgrade replicas first, then the master",
      .source = "rdb.c:rdbLoadRio",
      .of_group = versions_apart},

@@ -211,9 +211,11 @@ static const struct doctor_rule rules[] = {
     {.id = "versions-clash",
      .severity = FINDING_CRITICAL,
      .what = "a replica runs a version that cannot load the data of its master",
-     .why = "A full resync can empty it, fails, and is tried again for ever. No setting helps.",
-     .advice = "run the master's program there, in its version or a later one. Valkey cannot "
-	       "replicate from Redis 7.4 or later: to move there, copy the keys with a client",
+     .why = "Each full resync fails, can empty the replica, and is retried for ever. No setting "
+	    "helps.",
+     .advice =
+	 "run the master's product on the replica, in the same or a later version. Valkey cannot "
+	 "replicate from Redis 7.4 or later, so migrate by copying the keys with a client",
      .source = "rdb.c:rdbLoadRio",
      .of_node = cannot_load},
     {.id = "resync-loop",
@@ -222,17 +224,17 @@ static const struct doctor_rule rules[] = {
      .what = "a replica copies the whole data set again and again",
      .why = "The replica is no help while it copies, and each try costs its master memory and "
 	    "network.",
-     .advice = "read both logs. If the master's names output buffer limits: CONFIG SET "
-	       "client-output-buffer-limit \"replica <bytes> 0 0\" there, less than its host has "
-	       "free, until "
-	       "the replica is in sync",
+     .advice =
+	 "read the logs of both servers. If the master's log names output buffer limits, run "
+	 "CONFIG SET client-output-buffer-limit \"replica <bytes> 0 0\" on the master. Choose less "
+	 "than its host's free memory, and keep that limit until the replica is in sync",
      .source = "replication.c:syncCommand",
      .of_node = resync_loops},
     {.id = "lag-high",
      .severity = FINDING_WARNING,
      .topic = FINDING_PRESENT,
      .what = "a replica lags by more than 9.5 MB or 10 s",
-     .why = "If it is promoted now, the writes that it lacks are lost.",
+     .why = "If this replica is promoted now, the writes that it lacks are lost.",
      .advice = "look for slow commands (SLOWLOG GET 10), a full network or a busy disk on its host",
      .source = "replication.c:replicationCron",
      .of_node = lag_high},
@@ -240,32 +242,32 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "the replication backlog holds less than a minute of writes",
      .why = "A replica that loses its link for longer has to copy the whole data set.",
-     .advice = "CONFIG SET repl-backlog-size <bytes>: the writes of the longest interruption that "
-	       "you expect. Before 7.0 this empties it: only while all replicas are linked",
+     .advice = "CONFIG SET repl-backlog-size <bytes>, enough for the writes during the longest "
+	       "expected interruption. Before 7.0 this empties the backlog, so do it only while "
+	       "all replicas are connected",
      .source = "replication.c:masterTryPartialResynchronization",
      .of_group = backlog_short},
     {.id = "buffer-short",
      .severity = FINDING_WARNING,
      .what = "the output buffer for replicas holds less than a minute of writes",
-     .why = "While a replica copies the data set, the writes of that time wait there. If they do "
-	    "not fit it is cut off, and copies it all again. With repl-rdb-channel (Redis 8.0) or "
-	    "dual channels (Valkey 8.0) they first fill a buffer on the replica, which this check "
-	    "includes.",
-     .advice = "CONFIG SET client-output-buffer-limit \"replica <bytes> 0 0\": the writes of the "
-	       "longest copy",
+     .why = "During a full resync, new writes wait in this buffer. If the buffer overflows, the "
+	    "resync starts again. The check also counts the replica's own buffer (Redis 8.0's "
+	    "repl-rdb-channel, Valkey 8.0's dual channels).",
+     .advice = "CONFIG SET client-output-buffer-limit \"replica <bytes> 0 0\", enough for the "
+	       "writes during the longest full resync",
      .source = "networking.c:checkClientOutputBufferLimits",
      .of_group = buffer_short},
     {.id = "replica-writable",
      .severity = FINDING_WARNING,
      .what = "a replica accepts writes",
-     .why = "No other server gets them, and they are lost at the next full resync.",
+     .why = "No other server gets these writes, and the next full resync erases them.",
      .advice = "CONFIG SET replica-read-only yes",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_node = is_writable},
     {.id = "min-replicas-many",
      .severity = FINDING_WARNING,
      .what = "min-replicas-to-write leaves no replica to spare",
-     .why = "When one of them restarts, the master refuses writes.",
+     .why = "When one replica restarts, the master refuses writes.",
      .advice = "add a replica",
      .builds_up = true,
      .source = "replication.c:checkGoodReplicasStatus",
@@ -273,10 +275,8 @@ static const struct doctor_rule rules[] = {
     {.id = "min-replicas-unset",
      .severity = FINDING_INFO,
      .what = "min-replicas-to-write is not set",
-     .why =
-	 "A master that is cut off from its replicas keeps accepting writes, which are lost when "
-	 "another one "
-	 "is promoted. With it, the master refuses them after min-replicas-max-lag.",
+     .why = "A master that is cut off keeps accepting writes, which are lost when a replica is "
+	    "promoted. With this setting, the master refuses writes after min-replicas-max-lag.",
      .advice =
 	 "CONFIG SET min-replicas-to-write 1, where losing writes is worse than refusing them",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",

@@ -241,12 +241,10 @@ static const struct doctor_rule rules[] = {
     {.id = "quorum-out-of-reach",
      .severity = FINDING_CRITICAL,
      .what = "the quorum is larger than the number of Sentinels",
-     .why = "They never agree that the master is down, so it is never replaced.",
-     .advice = "start the missing Sentinels, or find out why they do not see each other "
-	       "(Quorum, 6). Only "
-	       "if there are no more: SENTINEL SET <name> quorum <majority> on each, or \"Set "
-	       "quorum\" in "
-	       "the menu a",
+     .why = "The quorum can never be reached, so a failed master is never replaced.",
+     .advice = "start the missing Sentinels, or press 6 to find out why they do not see each "
+	       "other. Only if none is missing: SENTINEL SET <name> quorum <majority> on each "
+	       "Sentinel, or press a and choose \"Set quorum\"",
      .builds_up = true,
      .source = "sentinel.c:sentinelCheckObjectivelyDown",
      .of_group = quorum_out_of_reach},
@@ -261,8 +259,8 @@ static const struct doctor_rule rules[] = {
     {.id = "config-renamed",
      .severity = FINDING_WARNING,
      .what = "CONFIG is renamed or switched off at a server that Sentinels watch",
-     .why = "Unless the Sentinels know the new name, each failover to it fails. They do not report "
-	    "whether they know it.",
+     .why = "A failover to that server fails unless the Sentinels know the new name of CONFIG. "
+	    "redoubt cannot see whether they know it.",
      .advice =
 	 "SENTINEL SET <name> rename-command CONFIG <new-name> on each Sentinel; if that is done, "
 	 "mute this finding. Better: leave CONFIG alone, and forbid it to applications by ACL",
@@ -270,8 +268,8 @@ static const struct doctor_rule rules[] = {
      .of_node = lacks_config},
     {.id = "sentinels-few",
      .severity = FINDING_WARNING,
-     .what = "fewer than three Sentinels",
-     .why = "A failover needs the votes of most of them: with two Sentinels, both must be up.",
+     .what = "there are fewer than three Sentinels",
+     .why = "A failover needs the votes of a majority. With two Sentinels, both must be up.",
      .advice = "run three, each on a host of its own",
      .builds_up = true,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
@@ -280,21 +278,21 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .topic = FINDING_ROLES,
      .what = "too many Sentinels run on the master's host",
-     .why = "When that host dies the others have too few votes, and the master is not replaced.",
+     .why = "When that host dies, too few Sentinels remain to replace the master.",
      .advice = "move Sentinels to other hosts",
      .source = "sentinel.c:sentinelGetLeader",
      .of_group = sentinels_share_master_host},
     {.id = "settings-differ",
      .severity = FINDING_WARNING,
      .what = "Sentinels disagree on the master or have different settings",
-     .why = "What happens after a crash depends on which of them leads the failover.",
+     .why = "The result of a failover depends on which Sentinel leads it.",
      .advice = "compare them in Quorum (6), then SENTINEL SET the same values on each",
      .source = "sentinel.c:sentinelSetCommand",
      .of_group = settings_differ},
     {.id = "down-after-long",
      .severity = FINDING_WARNING,
      .what = "down-after-milliseconds is above 30 s",
-     .why = "Clients have no master for at least that long.",
+     .why = "After a crash, clients have no master for at least down-after-milliseconds.",
      .advice = "SENTINEL SET <name> down-after-milliseconds 5000 on each Sentinel",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown",
      .of_group = down_after_long},
@@ -333,25 +331,24 @@ static const struct doctor_rule rules[] = {
     {.id = "failover-timeout",
      .severity = FINDING_INFO,
      .what = "failover-timeout is below down-after-milliseconds, or above 10 min",
-     .why = "Too short, and a failover is aborted before it ends. After a failed one the next "
-	    "starts only when "
-	    "twice that time is over.",
+     .why = "A short timeout aborts a failover before it ends. A long timeout delays the retry, "
+	    "which waits for twice the timeout.",
      .advice = "SENTINEL SET <name> failover-timeout 60000 on each Sentinel",
      .source = "sentinel.c:sentinelStartFailoverIfNeeded",
      .of_group = failover_timeout_unusual},
     {.id = "quorum-no-majority",
      .severity = FINDING_INFO,
      .what = "the quorum is not a majority of the Sentinels",
-     .why = "With a lower quorum, a few Sentinels with a bad network can report a healthy master "
-	    "down. With a higher one, a failover needs more Sentinels than its election does.",
+     .why = "With a low quorum, a few Sentinels on a bad network can report a healthy master down. "
+	    "With a high quorum, the failover needs more than a majority to be up.",
      .advice = "SENTINEL SET <name> quorum <majority> on each Sentinel",
      .builds_up = true,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
      .of_group = quorum_no_majority},
     {.id = "sentinels-even",
      .severity = FINDING_INFO,
-     .what = "an even number of Sentinels",
-     .why = "An even number tolerates no more failures than one Sentinel fewer.",
+     .what = "the number of Sentinels is even",
+     .why = "Four Sentinels tolerate no more failures than three.",
      .advice = "add one or remove one",
      .builds_up = true,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
@@ -359,7 +356,7 @@ static const struct doctor_rule rules[] = {
     {.id = "parallel-syncs-all",
      .severity = FINDING_INFO,
      .what = "all replicas copy the new master's data at the same time after a failover",
-     .why = "Until they have it none of them can be read.",
+     .why = "No replica serves reads while they all load the data.",
      .advice = "SENTINEL SET <name> parallel-syncs 1 on each Sentinel",
      .source = "sentinel.c:sentinelFailoverReconfNextSlave",
      .of_group = all_sync_in_parallel},

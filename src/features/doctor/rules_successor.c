@@ -143,27 +143,28 @@ static const struct doctor_rule rules[] = {
      .what = "a replica that may be promoted would refuse writes, lose keys, or is not ready",
      .why = "Clients would still fail after the failover, because many settings take effect only "
 	    "on a master.",
-     .advice = "fix it before the master fails. If other replicas are fit, keep this one from "
-	       "being chosen: CONFIG SET replica-priority 0, in a cluster CONFIG SET "
+     .advice = "correct the replica before the master fails. If other replicas are fit, exclude "
+	       "this one with CONFIG SET replica-priority 0. In a cluster, use CONFIG SET "
 	       "cluster-replica-no-failover yes",
      .source = "docs/failover.md",
      .of_node = would_be_worse},
     {.id = "replica-evicts",
      .severity = FINDING_WARNING,
      .what = "a replica evicts keys by its own maxmemory",
-     .why = "Its lag does not show it, and those keys are gone when it is promoted.",
+     .why = "The evicted keys are lost if this replica is promoted. The lag does not show the "
+	    "evictions.",
      .advice = "CONFIG SET replica-ignore-maxmemory yes, if its host has room for all of its "
 	       "master's data",
      .source = "evict.c:isSafeToPerformEvictions",
      .of_node = evicts_by_itself},
     {.id = "promotion-not-kept",
      .severity = FINDING_WARNING,
-     .what = "a master that was a replica cannot write its new role to a configuration file",
-     .why = "If it was started as a replica, it is one again after a restart, and copies the data "
-	    "of its old master: all writes since the failover are lost.",
-     .advice = "before any restart, remove replicaof from its command line or file, and name it as "
-	       "master in those of the others. If it has a file, make that and its directory "
-	       "writable, then <rewrite>",
+     .what = "a promoted master cannot save its new role in a configuration file",
+     .why = "If the server was started as a replica, a restart makes it a replica again. It then "
+	    "copies its old master's data, and all writes since the failover are lost.",
+     .advice = "before any restart, remove replicaof from this server's command line or file. "
+	       "Point the other servers' replicaof at this server. If it has a configuration file, "
+	       "make the file and its directory writable, then <rewrite>",
      .managed_advice = "before any restart, remove replicaof from its managed configuration, and "
 		       "name it as master in those of the others",
      .source = "config.c:configRewriteCommand",
@@ -171,8 +172,8 @@ static const struct doctor_rule rules[] = {
     {.id = "maxmemory-smaller",
      .severity = FINDING_INFO,
      .what = "a replica has a smaller maxmemory than its master",
-     .why = "The data still fits, but can outgrow it unnoticed: the limit counts once the replica "
-	    "is promoted.",
+     .why = "The data still fits, but can outgrow the limit unnoticed. The limit takes effect when "
+	    "the replica is promoted.",
      .advice = "CONFIG SET maxmemory <bytes> to that of its master, if its host has room, then "
 	       "<rewrite>",
      .source = "evict.c:isSafeToPerformEvictions",
@@ -180,18 +181,18 @@ static const struct doctor_rule rules[] = {
     {.id = "switchover-priority",
      .severity = FINDING_INFO,
      .what = "one replica has replica-priority 1, which an interrupted switchover can leave behind",
-     .why = "The Sentinels promote it even if another replica has more data.",
+     .why = "The Sentinels promote this replica even if another one has more data.",
      .advice = "type :repair on the host that ran the switchover, or :set replica-priority to its "
-	       "former value; or mute this finding if the value is deliberate",
+	       "former value. If the value is deliberate, mute this finding",
      .source = "sentinel.c:compareSlavesForPromotion",
      .of_node = has_switchover_priority},
     {.id = "role-not-kept",
      .severity = FINDING_INFO,
      .what = "a server of a replication group has no configuration file, or cannot write it",
-     .why = "A restart of all servers undoes a failover, and with it the writes since then.",
+     .why = "A restart of all servers undoes a failover, and loses the writes since that failover.",
      .advice =
-	 "start it with a configuration file that it can write, and with replicaof there, not on "
-	 "its command line; or mute this finding if a program sets the roles at each start",
+	 "give the server a writable configuration file, and put replicaof in that file instead of "
+	 "the command line. If a program sets the roles at each start, mute this finding",
      .managed_advice = "update replicaof in the managed configuration after every failover; or "
 		       "mute this finding if a program sets the roles at each start",
      .source = "sentinel.c:sentinelSendSlaveOf",

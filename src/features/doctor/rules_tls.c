@@ -43,8 +43,8 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "the certificate of a server, or of its CA, expires within 14 days, and is in "
 	     "the last quarter of its life",
-     .why = "Open connections go on after that, but new ones fail: those of clients, replicas and "
-	    "Sentinels.",
+     .why = "After the expiry, open connections continue, but clients, replicas and Sentinels "
+	    "cannot connect again.",
      .advice = "replace its files, then CONFIG SET tls-cert-file <path> with the same path, which "
 	       "reloads them. A Sentinel must be restarted",
      .source = "tls.c:tlsConfigure",
@@ -53,8 +53,8 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "the client certificate of redoubt expires within 14 days, and is in the last quarter "
 	     "of its life",
-     .why =
-	 "Servers that require it refuse redoubt's next connection, such as that after a failover.",
+     .why = "After the expiry, servers that require a certificate refuse new connections from "
+	    "redoubt.",
      .advice = "renew the file of --cert, then restart redoubt or send SIGHUP to --serve",
      .source = "docs/connecting.md",
      .of_all = own_certificate_expires},
