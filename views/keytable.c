@@ -60,7 +60,7 @@ const struct key_binding key_bindings[] = {
     {{'9'}, CMD_SCREEN_9, "failovers", NULL, "failover history and timelines", "Screens", BOTH},
     {{'0'}, CMD_SCREEN_0, "fleet", NULL, "fleet: all masters", "Screens", BOTH},
     {{'L'}, CMD_SCREEN_LOAD, "load", NULL, "load: slow log and clients", "Screens", BOTH},
-    {{'!'}, CMD_PROBLEMS, "problems", "problems", "incident and recovery plan", "Screens", BOTH},
+    {{'!'}, CMD_PROBLEMS, "problems", "problems", "problems and recovery plan", "Screens", BOTH},
     {{'i'}, CMD_INFO, "info", "info", "raw replies, such as INFO", "Screens", BOTH},
     {{'M'}, CMD_MEMKEYS, "memkeys", "memory", "what fills the memory", "Screens", KEYS_LIVE},
     {{'['}, CMD_PREV_DEPLOYMENT, "previous-deployment", NULL, "previous deployment", "Screens", BOTH},

@@ -255,7 +255,7 @@ static void add_ruled_out(const struct subject *s)
 	if (!text[0])
 		return;
 	line = load_line_add(s->lines, NULL, STYLE_DIM, "%s: %s",
-			     s->causes.is_slow ? "ruled out" : "no trouble with", text);
+			     s->causes.is_slow ? "ruled out" : "no problem with", text);
 	line->rank = RANK_RULED_OUT;
 	line->is_list = true;
 }

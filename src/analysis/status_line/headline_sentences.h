@@ -35,7 +35,7 @@ HEALTHY(MASTER_EMPTY, .text = "master {master} is empty, and was started {time} 
 HEALTHY(MASTER_GUARDED, .text = "{master} is master", .note = "if it fails, " NEXT " is promoted",
 	.notes_candidate = true)
 HEALTHY(MASTERS_WELL, .text = "{all} {master|masters}[ of {said}] {is|are} up")
-HEALTHY(MASTER_REPORTED, .text = "{master} is master, and its peers report no fault",
+HEALTHY(MASTER_REPORTED, .text = "{master} is master, and its peers report no problem",
 	.brief = "master {master} is reported up")
 HEALTHY(MASTERS_REPORTED, .text = "redoubt does not reach every master, but their peers do",
 	.brief = "their peers report all masters up")

@@ -46,7 +46,7 @@ static void report_wait(struct app *app, struct wait w)
 				    cluster_dissent_text(&dissent, text, sizeof(text)));
 			return;
 		}
-	wait_notice(app, w, "waiting for more polls, to see whether a fault lasts");
+	wait_notice(app, w, "waiting for more polls, to see whether a problem lasts");
 }
 
 static void on_timer(struct ev_loop *loop, ev_timer *timer, int events)

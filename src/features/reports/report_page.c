@@ -468,7 +468,7 @@ static const char *missing_text(const struct choice *c, enum page_row row)
 	if (row == ROW_ALSO || row == ROW_NOTES)
 		return "";
 	if (row == ROW_OUTAGE && !is_logged && precedes_start(c))
-		return "none seen, but the faults began before redoubt watched";
+		return "none seen, but the problems began before redoubt watched";
 	if (row == ROW_OUTAGE && !is_logged)
 		return has_any(c, IF_PROMOTION, IF_PROMOTION) && !has_any(c, IF_REQUEST, IF_REQUEST)
 			   ? "not known"

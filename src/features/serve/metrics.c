@@ -487,7 +487,7 @@ static void write_alerts(struct metrics *w)
 		     "1 for each thing that is wrong, 0 once somebody has acknowledged it");
 	for (size_t i = 0; i < l.count; i++)
 		write_alert(w, &l, i, false);
-	metric_begin(w, "redoubt_problem", "gauge", "As redoubt_alert, for each separate fault");
+	metric_begin(w, "redoubt_problem", "gauge", "Alerts by problem and server");
 	for (size_t i = 0; i < l.count; i++)
 		write_alert(w, &l, i, true);
 	free(l.items);
