@@ -93,17 +93,17 @@ int64_t failover_unwritable_from_ms(const struct failover_record *f)
 	return failover_unwritable_is_limit(f) && asked != 0 ? asked : last;
 }
 
-bool failover_old_answered(const struct failover_record *f)
-{
-	return f->kind == KIND_SENTINEL && f->cause >= CAUSE_MANUAL &&
-	       f->step_ms[STEP_ROLE_MASTER] != 0 && f->step_ms[STEP_LAST_REPLY] == 0 &&
-	       f->origin == FAILOVER_OBSERVED;
-}
-
 /* True if the old master accepted writes after the promotion. */
 static bool old_took_writes(const struct failover_record *f)
 {
 	return f->stray_bytes != FACT_UNKNOWN && f->stray_bytes > REPL_PING_BYTES;
+}
+
+bool failover_old_answered(const struct failover_record *f)
+{
+	return f->kind == KIND_SENTINEL && f->cause >= CAUSE_MANUAL &&
+	       f->step_ms[STEP_ROLE_MASTER] != 0 && f->step_ms[STEP_LAST_REPLY] == 0 &&
+	       f->origin == FAILOVER_OBSERVED && (f->step_ms[STEP_LOST] == 0 || old_took_writes(f));
 }
 
 int64_t failover_unwritable_ms(const struct failover_record *f)

@@ -337,6 +337,26 @@ static void test_planned_move(void **state)
 	end(&w, v);
 }
 
+/* redoubt started after the master's death, and the operator then forced a failover. */
+static void test_old_master_never_answered(void **state)
+{
+	struct world w = failovers_world();
+	struct failover_record *f = manual_add(&w, CAUSE_MANUAL, T0 + 1000);
+
+	(void)state;
+	step(f, STEP_LOST, T0, 0, 1);
+	f->old_heard = false;
+	f->stray_bytes = FACT_UNKNOWN;
+	struct view_context c = context(&w);
+	struct view *v = failovers_new(&c);
+	char *text = draw_view(v, &c, 40, 120, true);
+
+	assert_has(text, "manual failover");
+	assert_lacks(text, "stayed up");
+	free(text);
+	end(&w, v);
+}
+
 /* What the probe felt is on the same clock; of what it did not see nothing is said. */
 static void test_client(void **state)
 {
@@ -624,6 +644,7 @@ int main(void)
 	    cmocka_unit_test(test_every_size), cmocka_unit_test(test_list),
 	    cmocka_unit_test(test_one_clock),  cmocka_unit_test(test_two_masters),
 	    cmocka_unit_test(test_planned_move),
+	    cmocka_unit_test(test_old_master_never_answered),
 	    cmocka_unit_test(test_given_up),   cmocka_unit_test(test_running),
 	    cmocka_unit_test(test_selection), cmocka_unit_test(test_worst_first),  cmocka_unit_test(test_alone),
 	    cmocka_unit_test(test_client),     cmocka_unit_test(test_filter),     cmocka_unit_test(test_several),
