@@ -14,16 +14,19 @@
 #define ZSTD_MAGIC  "\x28\xb5\x2f\xfd"
 #define PZSTD_MAGIC "P*M\x18" /* a skippable frame */
 #define GZIP_WINDOW (16 + MAX_WBITS)
+/* A log line that is misread as UTF-16 yields more bytes than this without any ASCII. */
+#define MISREAD_BYTES 60
 
 struct log_bytes {
 	log_part_fn *on_part;
 	void *owner;
 	enum log_bytes_state state;
-	bool is_gzip, is_in_frame, is_after_cr;
+	bool is_gzip, is_in_frame, is_after_cr, is_mixed;
 	z_stream gzip;
 	ZSTD_DStream *zstd;
 	iconv_t utf16;          /* NULL without a byte-order mark */
 	struct buf unconverted; /* the start of a character */
+	size_t non_ascii;       /* the bytes of converted text since the last ASCII character */
 	size_t magic_len, head_len, len;
 	char magic[4], head[264]; /* the first bytes, before and after decompression */
 	char line[LOG_LINE_MAX + 1];
@@ -42,6 +45,7 @@ struct log_bytes *log_bytes_new(log_part_fn *on_part, void *owner)
 static void pass_on(struct log_bytes *b, bool ends_line)
 {
 	b->line[b->len] = '\0';
+	b->is_mixed |= strncmp(b->line, GZIP_MAGIC, 2) == 0 || strncmp(b->line, ZSTD_MAGIC, 4) == 0;
 	b->on_part(b->line, b->len, ends_line, b->owner);
 	b->len = 0;
 }
@@ -110,6 +114,15 @@ static void split(struct log_bytes *b, const char *data, size_t len)
 	}
 }
 
+static void add_converted(struct log_bytes *b, const char *text, size_t len)
+{
+	for (size_t i = 0; i < len; i++) {
+		b->non_ascii = (unsigned char)text[i] < 0x80 ? 0 : b->non_ascii + 1;
+		b->is_mixed |= b->non_ascii > MISREAD_BYTES;
+	}
+	split(b, text, len);
+}
+
 static void add_utf16(struct log_bytes *b, const char *data, size_t len)
 {
 	char *from, text[4096];
@@ -122,7 +135,7 @@ static void add_utf16(struct log_bytes *b, const char *data, size_t len)
 		size_t room = sizeof(text);
 
 		error = iconv(b->utf16, &from, &len, &to, &room) == (size_t)-1 ? errno : 0;
-		split(b, text, sizeof(text) - room);
+		add_converted(b, text, sizeof(text) - room);
 		if (error == EILSEQ) {
 			split(b, TEXTFILE_REPLACEMENT, strlen(TEXTFILE_REPLACEMENT));
 			from += 2;
@@ -215,6 +228,8 @@ enum log_bytes_state log_bytes_end(struct log_bytes *b)
 	state = b->state == BYTES_TEXT && b->is_in_frame ? BYTES_DAMAGED : b->state;
 	if (b->len > 0 && state == BYTES_TEXT)
 		pass_on(b, true);
+	if (state == BYTES_TEXT && b->is_mixed)
+		state = BYTES_MIXED;
 	if (b->is_gzip)
 		inflateEnd(&b->gzip);
 	ZSTD_freeDStream(b->zstd);

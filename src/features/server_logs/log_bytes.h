@@ -7,7 +7,14 @@
 
 #define LOG_LINE_MAX 8192 /* a longer line is passed on in parts */
 
-enum log_bytes_state { BYTES_TEXT, BYTES_DAMAGED, BYTES_ARCHIVE, BYTES_JOURNAL, BYTES_DATA_FILE };
+enum log_bytes_state {
+	BYTES_TEXT,
+	BYTES_DAMAGED,
+	BYTES_ARCHIVE,
+	BYTES_JOURNAL,
+	BYTES_DATA_FILE,
+	BYTES_MIXED, /* a later part has another encoding or compression, and was not decoded */
+};
 
 struct log_bytes;
 

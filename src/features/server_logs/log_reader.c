@@ -531,6 +531,9 @@ static const char *finish_source(const struct log_reader *r)
 		return strerror(r->error);
 	if (state == BYTES_DAMAGED)
 		return "the compressed data is damaged or truncated";
+	if (state == BYTES_MIXED)
+		return "a part is skipped, because its encoding (UTF-16) or compression differs "
+		       "from the start; pass each log as a file of its own";
 	if (r->bad_times > 0)
 		return "lines with an unreadable date are skipped; month names must be English";
 	if (is_shuffled)

@@ -490,6 +490,45 @@ static void encodings_and_unusable_files(void **state)
 	buf_free(&text);
 }
 
+/* `byte_order` is 0 for little-endian, and 1 for big-endian. */
+static void add_utf16_log(struct buf *text, int byte_order)
+{
+	buf_addstr(text, byte_order == 0 ? "\xff\xfe" : "\xfe\xff");
+	for (const char *s = HEADER "+sdown master wide db1 1\r\n"; *s; s++)
+		buf_add(text, (const char[]){0, *s, 0} + 1 - byte_order, 2);
+}
+
+static void assert_part_is_skipped(struct buf *text)
+{
+	report_on(text);
+	assert_has(text->data, "a.log: a part is skipped");
+	buf_reset(text);
+}
+
+static void a_part_in_another_encoding_is_read_or_reported(void **state)
+{
+	static const char plain[] = HEADER "+sdown master plain db2 1\n";
+	struct buf text = BUF_INIT;
+
+	(void)state;
+	add_utf16_log(&text, 0);
+	buf_addstr(&text, plain);
+	assert_part_is_skipped(&text);
+	add_utf16_log(&text, 0);
+	add_utf16_log(&text, 1);
+	assert_part_is_skipped(&text);
+	buf_addf(&text, "%s\x1f\x8b\x08", plain);
+	assert_part_is_skipped(&text);
+	buf_addf(&text, "%s\x28\xb5\x2f\xfd", plain);
+	assert_part_is_skipped(&text);
+	buf_addstr(&text, plain);
+	add_utf16_log(&text, 0);
+	report_on(&text);
+	assert_has(text.data, "db1:1");
+	assert_has(text.data, "db2:1");
+	buf_free(&text);
+}
+
 static void collect_line(char *part, size_t len, bool ends_line, void *out)
 {
 	buf_add(out, part, len);
@@ -559,6 +598,7 @@ int main(void)
 	    cmocka_unit_test(unlinked_servers_are_reported),
 	    cmocka_unit_test(an_earlier_outage_is_no_cause),
 	    cmocka_unit_test(encodings_and_unusable_files),
+	    cmocka_unit_test(a_part_in_another_encoding_is_read_or_reported),
 	    cmocka_unit_test(utf16_is_decoded_across_reads),
 	    cmocka_unit_test(the_newest_entries_are_kept),
 	    cmocka_unit_test(only_plain_hosts_enter_a_command),
