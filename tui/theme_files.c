@@ -105,31 +105,16 @@ static void say_unread(const char *path, int error, struct buf *err)
 	file_add_reason(err, error, THEME_FILE_BYTES);
 }
 
-/* No-break spaces are what some editors and web pages put between words. */
-static void plain_blanks(struct buf *text)
-{
-	size_t used = 0, blank;
-
-	for (size_t i = 0; i < text->len; i += blank > 1 ? blank : 1) {
-		blank = textfile_space_len(text->data + i, text->len - i);
-		text->data[used++] = blank > 1 ? ' ' : text->data[i];
-	}
-	text->len = used;
-	text->data[used] = '\0';
-}
-
 static bool load_text(struct theme *t, const struct buf *path, const struct buf *text,
 		      struct buf *err)
 {
 	char name[sizeof(t->name)], place[512]; /* both are shown on a terminal */
 	struct buf decoded = BUF_INIT, why = BUF_INIT;
-	bool ok = textfile_decode(buf_str(text), text->len, &decoded, &why);
+	bool ok = textfile_decode_words(buf_str(text), text->len, &decoded, &why);
 
 	name_of_path(path->data, name, sizeof(name));
 	text_clean(place, sizeof(place), path->data, path->len);
-	if (ok)
-		plain_blanks(&decoded);
-	else
+	if (!ok)
 		buf_reset(&decoded); /* the default's lines */
 	ok = theme_parse(t, name, buf_str(&decoded), place, err) && ok;
 	if (why.len > 0)

@@ -96,3 +96,27 @@ size_t textfile_space_len(const char *s, size_t len)
 			return strlen(wide[i]);
 	return 0;
 }
+
+static void replace_wide_spaces(struct buf *text)
+{
+	size_t used = 0, blank;
+
+	for (size_t i = 0; i<text->len; i += blank> 1 ? blank : 1) {
+		blank = textfile_space_len(text->data + i, text->len - i);
+		text->data[used++] = blank > 1 ? ' ' : text->data[i];
+	}
+	text->len = used;
+	text->data[used] = '\0';
+}
+
+bool textfile_decode_words(const char *data, size_t len, struct buf *out, struct buf *err)
+{
+	if (!textfile_decode(data, len, out, err))
+		return false;
+	if (strlen(out->data) != out->len) {
+		buf_addstr(err, TEXTFILE_HAS_NUL);
+		return false;
+	}
+	replace_wide_spaces(out);
+	return true;
+}

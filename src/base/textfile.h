@@ -23,6 +23,9 @@ bool textfile_convert(const char *encoding, const char *data, size_t len, struct
  * unchanged, because passwords and paths need not be valid text. `out` grows only once, before the
  * text is copied. Returns false with the reason in err if the UTF-16 is invalid. */
 bool textfile_decode(const char *data, size_t len, struct buf *out, struct buf *err);
+/* The same for a file without passwords or paths. Also rejects a NUL, and turns the no-break spaces
+ * of editors and web pages into ordinary ones. */
+bool textfile_decode_words(const char *data, size_t len, struct buf *out, struct buf *err);
 
 /* Appends the text with U+FFFD for each byte that is not UTF-8. Returns true if there was none. */
 bool textfile_add_utf8(const char *text, struct buf *out);

@@ -258,13 +258,8 @@ static bool add_lines(struct inventory *inv, char *line, struct buf *err)
 bool inventory_parse(struct inventory *inv, const char *data, size_t len, struct buf *err)
 {
 	struct buf text = BUF_INIT;
-	bool ok = textfile_decode(data, len, &text, err);
+	bool ok = textfile_decode_words(data, len, &text, err) && add_lines(inv, text.data, err);
 
-	if (ok && strlen(buf_str(&text)) != text.len) {
-		buf_addstr(err, TEXTFILE_HAS_NUL);
-		ok = false;
-	}
-	ok = ok && add_lines(inv, text.data, err);
 	buf_free(&text);
 	return ok;
 }

@@ -351,6 +351,29 @@ static void themes_load_regardless_of_case_and_encoding(void **state)
 	buf_free(&err);
 }
 
+static void theme_in_utf16_without_a_mark_is_rejected(void **state)
+{
+	struct buf err = BUF_INIT;
+	struct theme t;
+
+	(void)state;
+	for (int big = 0; big < 2; big++) {
+		char text[128], path[] = "./typed-XXXXXX";
+		size_t len = to_utf16("; mine\r\ntext = 77\r\n", big, false, text);
+		int fd = mkstemp(path);
+
+		assert_int_equal(write(fd, text, len), len);
+		close(fd);
+		bool is_loaded = theme_load(&t, path, &err);
+
+		unlink(path);
+		assert_false(is_loaded);
+		assert_non_null(strstr(buf_str(&err), TEXTFILE_HAS_NUL));
+		buf_reset(&err);
+	}
+	buf_free(&err);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -364,6 +387,7 @@ int main(void)
 	    cmocka_unit_test(uri_password_may_contain_reserved_characters),
 	    cmocka_unit_test(mistyped_addresses_are_rejected_with_hint),
 	    cmocka_unit_test(themes_load_regardless_of_case_and_encoding),
+	    cmocka_unit_test(theme_in_utf16_without_a_mark_is_rejected),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

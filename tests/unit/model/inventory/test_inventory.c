@@ -51,6 +51,21 @@ static void nodes_file_accepts_bom_crlf_quotes_and_comments(void **state)
 	inventory_done(&inv);
 }
 
+#define NO_BREAK "\xc2\xa0"
+
+static void no_break_spaces_separate_words(void **state)
+{
+	static const char text[] = NO_BREAK "h:1" NO_BREAK "name=n" NO_BREAK "zone=z" NO_BREAK "\n";
+	struct inventory inv = {.entries = NULL};
+	struct buf err = BUF_INIT;
+
+	(void)state;
+	assert_true(inventory_parse(&inv, text, strlen(text), &err));
+	assert_string_equal(inventory_find(&inv, "h", 1)->labels[NODE_NAME], "n");
+	assert_string_equal(inventory_find(&inv, "h", 1)->labels[NODE_ZONE], "z");
+	inventory_done(&inv);
+}
+
 static void invalid_lines_are_rejected_with_reason(void **state)
 {
 	static const char *const cases[][2] = {
@@ -169,6 +184,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(nodes_file_accepts_bom_crlf_quotes_and_comments),
+	    cmocka_unit_test(no_break_spaces_separate_words),
 	    cmocka_unit_test(invalid_lines_are_rejected_with_reason),
 	    cmocka_unit_test(names_replace_whole_addresses),
 	    cmocka_unit_test(a_replaced_node_is_marked),
