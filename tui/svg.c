@@ -39,6 +39,8 @@ static void add_character(struct buf *out, uint32_t code)
 		buf_addstr(out, "&lt;");
 	else if (code == '&')
 		buf_addstr(out, "&amp;");
+	else if (code == '>' && out->data[out->len - 1] == ']') /* XML forbids "]]>" */
+		buf_addstr(out, "&gt;");
 	else
 		buf_add(out, utf8, (size_t)screen_encode_utf8(code, utf8));
 }

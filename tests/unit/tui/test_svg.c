@@ -34,9 +34,31 @@ static void svg_escapes_and_positions_text(void **state)
 	screen_close(s);
 }
 
+static void svg_has_nothing_that_xml_forbids(void **state)
+{
+	struct screen *s = open_headless(30, 1, false);
+	struct pane w = pane_whole(s);
+	struct buf out = BUF_INIT;
+
+	(void)state;
+	assert_true(screen_frame_begin(s));
+	pane_text(&w, 0, 0, -1, STYLE_CRITICAL, "[[a]]>b \xef\xbf\xbe \xef\xbf\xbf \x01");
+	screen_frame_end(s);
+	screen_svg(s, &out);
+	assert_non_null(strstr(buf_str(&out), ">[[a]]&gt;b "));
+	assert_null(strstr(buf_str(&out), "\xef\xbf\xbe"));
+	assert_null(strstr(buf_str(&out), "\xef\xbf\xbf"));
+	assert_null(strchr(buf_str(&out), '\x01'));
+	buf_free(&out);
+	screen_close(s);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(svg_escapes_and_positions_text)};
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(svg_escapes_and_positions_text),
+	    cmocka_unit_test(svg_has_nothing_that_xml_forbids),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
