@@ -496,12 +496,18 @@ static bool sets_deployment(const struct option_info *info)
 	       info->special == set_insecure || info->offset == AT(askpass);
 }
 
-/* --serve ADDRESS:PORT, as most people type it. A name is a target: nobody listens at one. */
+/* The ports of data nodes, Sentinels and cluster nodes in the servers' own manuals, and their neighbours. */
+static bool is_server_port(uint16_t port)
+{
+	return (port >= 6379 && port <= 6399) || (port >= 26379 && port <= 26399) || (port >= 7000 && port <= 7009);
+}
+
+/* --serve ADDRESS:PORT, as most people type it. A name or a server's port is a target: nobody serves metrics there. */
 static bool is_serve_address(const struct option_info *info, const char *next)
 {
 	struct endpoint e;
 	return info->special == set_serve && next != NULL && next[0] != '-' && endpoint_parse(&e, next, 0) &&
-	       !endpoint_is_unix(&e) && e.port != 0 && endpoint_is_numeric(&e);
+	       !endpoint_is_unix(&e) && e.port != 0 && !is_server_port(e.port) && endpoint_is_numeric(&e);
 }
 
 static void wipe(char *text)
