@@ -122,7 +122,7 @@ nobase_examples_DATA = contrib/Containerfile contrib/ansible/reboot.yml contrib/
 	contrib/prometheus/redoubt.rules.yml contrib/prometheus/redoubt.test.yml \
 	contrib/prometheus/absent.test.yml contrib/prometheus/hit-rate.test.yml \
 	contrib/systemd/redoubt.service contrib/systemd/shared-history.conf
-nobase_examples_SCRIPTS = contrib/alerts/chat contrib/alerts/mail contrib/kubernetes/forward \
+nobase_examples_SCRIPTS = contrib/alerts/chat contrib/alerts/mail \
 	contrib/kubernetes/pre-stop contrib/kubernetes/roll-hook scripts/demo-break
 EXTRA_DIST += completions contrib docs/dashboard.rec docs/failover.rec docs/partition.rec docs/plan.rec docs/slots.rec docs/options.md.in docs/problems.md.in docs/redoubt.1.in
 TESTS += tests/build.sh tests/install.sh tests/progress.sh tests/sources.sh

@@ -42,17 +42,11 @@ static void lower_name(const char *name, char *out, size_t size)
 	out[len] = '\0';
 }
 
-/* The screenshots in the manual of 1.8 show these tabs. */
-static bool is_former_name(const char *word, enum command screen)
-{
-	return (screen == CMD_SCREEN_2 && strcasecmp(word, "topo") == 0) || (screen == CMD_SCREEN_3 && strcasecmp(word, "repl") == 0);
-}
-
 static bool names_screen(const char *word, const struct ui_screen *s)
 {
 	const char key[] = { s->key, '\0' };
 	return strcasecmp(word, key) == 0 || strcasecmp(word, s->name) == 0 || strcasecmp(word, s->short_name) == 0 ||
-	       strcasecmp(word, key_binding_of(s->command)->name) == 0 || is_former_name(word, s->command);
+	       strcasecmp(word, key_binding_of(s->command)->name) == 0;
 }
 
 static bool run_screen(struct ui *ui, const char *argument, struct buf *err)

@@ -92,7 +92,8 @@ printf '#!/bin/sh\nexec "%s" "$@"\n' "$REDOUBT" >"$WORK/bin/redoubt"
 chmod +x "$WORK"/bin/*
 forward() {
 	rm -f "$WORK/ended"
-	ENDED=$WORK/ended GATE=$GATE FAR_PID=$FAR_PID PATH=$WORK/bin:$PATH "$SRC/contrib/kubernetes/forward" app=redis 6379 26379 -- \
+	ENDED=$WORK/ended GATE=$GATE FAR_PID=$FAR_PID PATH=$WORK/bin:$PATH "$SRC/contrib/kubernetes/kubectl-redoubt" \
+		--no-secret -l app=redis --port 6379 --port 26379 -- \
 		--pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" --once --format json >"$JSON"
 	nodes
 }

@@ -64,8 +64,8 @@ local_ports() {
 	grep -Eo '[0-9] [0-9]+:[0-9]+$' "$KUBE/calls" | sort -k 2 | paste -sd ,
 }
 use_layout bitnami
-FIRST_PORT=100 "$SRC/contrib/kubernetes/forward" app 26379 6379 >/dev/null
-wait_equal 30 "forward numbers the local ports from FIRST_PORT" \
+"$PLUGIN" --no-secret -l app --first-port 100 --port 26379 --port 6379 >/dev/null
+wait_equal 30 "--first-port numbers the local ports" \
 	'0 100:26379,1 101:26379,2 102:26379,0 103:6379,1 104:6379,2 105:6379' local_ports
 
 # --- real servers ---
