@@ -197,6 +197,7 @@ UNIT_TESTS += \
 	tests/unit/output/test_output \
 	tests/unit/features/server_logs/test_log_incidents \
 	tests/unit/features/reports/test_report \
+	tests/unit/features/reports/test_fact_index \
 	tests/unit/features/reports/test_report_page \
 	tests/unit/io/poll/test_watch_brief \
 	tests/unit/io/poll/test_watch_clients \

@@ -1,4 +1,5 @@
 libfeatures_a_SOURCES += \
+	src/features/reports/fact_index.c src/features/reports/fact_index.h \
 	src/features/reports/incident_facts.c src/features/reports/incident_facts.h \
 	src/features/reports/incident_sources.c \
 	src/features/reports/incidents.c src/features/reports/incidents.h \

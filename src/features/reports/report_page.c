@@ -8,6 +8,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "features/reports/fact_index.h"
 #include "model/contact.h"
 #include "model/presence.h"
 #include "model/short_names.h"
@@ -41,6 +42,7 @@ struct choice {
 	const struct report *r;
 	const struct incident *in;
 	const struct incident_fact *facts, *end;
+	struct fact_index index;
 	struct item *items;
 	size_t count, cap;
 	bool is_cut[ROW_COUNT];
@@ -53,9 +55,8 @@ struct choice {
 static bool has_fact(const struct choice *c, enum fact_kind first, enum fact_kind last,
 		     int64_t from_ms, int64_t to_ms)
 {
-	for (const struct incident_fact *f = c->facts; f < c->end; f++)
-		if (f->kind >= first && f->kind <= last && f->to_ms >= from_ms &&
-		    f->from_ms <= to_ms)
+	for (enum fact_kind kind = first; kind <= last; kind++)
+		if (fact_index_has(&c->index, kind, from_ms, to_ms))
 			return true;
 	return false;
 }
@@ -75,21 +76,24 @@ static bool is_near(const struct choice *c, const struct incident_fact *f, enum 
 static int64_t settled_ms(const struct choice *c, const struct incident_fact *request)
 {
 	int64_t limit_ms = request->to_ms + SAME_FAULT_MS;
+	struct fact_range later =
+	    fact_index_starting(&c->index, IF_PROMOTION, request->from_ms, INT64_MAX);
 
-	for (const struct incident_fact *f = c->facts; f < c->end; f++)
-		if (f->kind == IF_PROMOTION && f->from_ms >= request->from_ms)
-			limit_ms = min_i64(limit_ms, f->from_ms + NOTICED_MS);
-	return limit_ms;
+	if (later.first == later.end)
+		return limit_ms;
+	return min_i64(limit_ms, later.first->fact->from_ms + NOTICED_MS);
 }
 
 /* A request during an outage is an attempt to end it. */
 static bool did_harm(const struct choice *c, const struct incident_fact *request)
 {
 	int64_t before_ms = request->from_ms - POLL_SLACK_MS;
+	struct fact_range faults =
+	    fact_index_starting(&c->index, IF_FAULT, INT64_MIN, before_ms - 1);
 
 	/* A replica that has crashed lacks writes because of that, and logs may show no outage. */
-	for (const struct incident_fact *f = c->facts; c->r->o->logs && f < c->end; f++)
-		if (f->kind == IF_FAULT && f->node_id == request->node_id && f->from_ms < before_ms)
+	for (const struct indexed_fact *i = faults.first; c->r->o->logs && i < faults.end; i++)
+		if (i->fact->node_id == request->node_id)
 			return false;
 	return !has_fact(c, IF_NO_MASTER, IF_REFUSED, request->from_ms, before_ms) &&
 	       !has_fact(c, IF_MASTER_FAULT, IF_MASTER_FAULT, before_ms - SAME_FAULT_MS,
@@ -101,9 +105,11 @@ static bool did_harm(const struct choice *c, const struct incident_fact *request
 /* True for the failed save from which on a master may have refused writes. */
 static bool starts_suspicion(const struct choice *c, const struct incident_fact *fault)
 {
-	for (const struct incident_fact *f = c->facts; f < c->end; f++)
-		if (f->kind == IF_SUSPECTED && f->node_id == fault->node_id &&
-		    f->from_ms == fault->from_ms)
+	struct fact_range suspected =
+	    fact_index_starting(&c->index, IF_SUSPECTED, fault->from_ms, fault->from_ms);
+
+	for (const struct indexed_fact *i = suspected.first; i < suspected.end; i++)
+		if (i->fact->node_id == fault->node_id)
 			return true;
 	return false;
 }
@@ -135,12 +141,11 @@ static bool is_period(const struct incident_fact *f)
 /* True for a time without any replies that a seen outage includes. */
 static bool is_covered(const struct choice *c, const struct incident_fact *possible)
 {
-	for (const struct incident_fact *f = c->facts; f < c->end && f->kind <= IF_REFUSED; f++)
-		if (is_period(possible) && possible->node_id == 0 &&
-		    f->from_ms <= possible->from_ms + POLL_SLACK_MS &&
-		    f->to_ms + POLL_SLACK_MS >= possible->to_ms)
-			return true;
-	return false;
+	int64_t begun_ms = possible->from_ms + POLL_SLACK_MS;
+	int64_t lasting_ms = possible->to_ms - POLL_SLACK_MS;
+
+	return is_period(possible) && possible->node_id == 0 &&
+	       has_fact(c, IF_NO_MASTER, IF_REFUSED, lasting_ms, begun_ms);
 }
 
 /* A time without replies extends an outage only if a master failed in it, or next to it. */
@@ -503,10 +508,12 @@ static int by_start(const void *a, const void *b)
 /* A master that was only silent for a while may have served the clients on its side of a partition. */
 static bool is_proven(const struct choice *c, const struct incident_fact *outage)
 {
-	for (const struct incident_fact *f = c->facts; f < c->end; f++)
-		if (outage->kind == IF_UNREACHABLE && f->kind == IF_MASTER_FAULT &&
-		    f->has_survived && f->from_ms <= outage->to_ms &&
-		    f->to_ms + POLL_SLACK_MS >= outage->from_ms)
+	struct fact_range faults =
+	    fact_index_starting(&c->index, IF_MASTER_FAULT, INT64_MIN, outage->to_ms);
+
+	for (const struct indexed_fact *i = faults.first;
+	     outage->kind == IF_UNREACHABLE && i < faults.end; i++)
+		if (i->fact->has_survived && i->fact->to_ms + POLL_SLACK_MS >= outage->from_ms)
 			return false;
 	return outage->kind <= IF_REFUSED && !outage->is_unproven;
 }
@@ -553,9 +560,7 @@ static void write_total(const struct choice *c, struct buf *out)
 	struct total seen = total_of(c, is_proven), most = total_of(c, is_possible);
 	char least_text[UNITS_BYTES], most_text[UNITS_BYTES];
 
-	if (c->r->o->logs && c->facts->kind == IF_SUSPECTED)
-		buf_addstr(out, "not known whether writes failed: ");
-	if (c->r->o->logs || most.periods < 2)
+	if (most.periods < 2)
 		return;
 	units_duration(seen.ms, least_text);
 	units_duration(most.ms, most_text);
@@ -685,8 +690,10 @@ static void write_row(const struct choice *c, struct item *items, size_t count, 
 	const char *separator = "";
 
 	buf_reset(out);
-	if (row == ROW_OUTAGE)
+	if (row == ROW_OUTAGE && !c->r->o->logs)
 		write_total(c, out);
+	else if (row == ROW_OUTAGE && c->facts->kind == IF_SUSPECTED)
+		buf_addstr(out, "not known whether writes failed: ");
 	if (row == ROW_ACTION)
 		write_promotion_total(c, out);
 	for (struct item *i = items; i < items + count; i++) {
@@ -742,6 +749,7 @@ void report_page_fill(const struct report *r, const struct incidents *all,
 	struct choice c = {.r = r, .in = in, .facts = facts, .end = facts + in->count, .page = out};
 
 	*out = (struct report_page){0};
+	fact_index_init(&c.index, facts, in->count);
 	for (const struct incident_fact *f = c.facts; f < c.end; f++)
 		if (is_amid_series(&c, f))
 			c.is_cut[ROW_ACTION] = true;
@@ -753,6 +761,7 @@ void report_page_fill(const struct report *r, const struct incidents *all,
 	while (write_page(&c) > PAGE_WORDS && drop_least(&c))
 		continue;
 	free(c.items);
+	fact_index_done(&c.index);
 }
 
 void report_page_free(struct report_page *p)
