@@ -15,12 +15,12 @@ static const char *const tls_advice[LINK_CAUSE_COUNT] = {
     [LINK_CAUSE_OWN_CERTIFICATE] = "give a valid client certificate with --cert FILE --key FILE",
 };
 
-static bool has_passwords, has_quotes, has_guessed, has_guessed_servers;
+static bool has_passwords, has_padding, has_guessed, has_guessed_servers;
 
 static const char *login_advice(enum role role, bool is_missing)
 {
-	if (has_quotes && !is_missing)
-		return "check user and password: quotes and spaces in a password file count";
+	if (has_padding && !is_missing)
+		return "check the password: it starts or ends with a space, newline or quote";
 	if (role == ROLE_UNKNOWN)
 		return is_missing
 			   ? "use --pass-file for data nodes, and --sentinel-pass-file for "
@@ -79,9 +79,9 @@ const char *connect_advice(const struct model *m, const struct node *n)
 		   : "check the address, and --proxy if it is behind a bastion";
 }
 
-void connect_advice_note_quotes(void)
+void connect_advice_note_padding(void)
 {
-	has_quotes = true;
+	has_padding = true;
 }
 
 void connect_advice_note_guess(void)

@@ -77,8 +77,6 @@ static char *read_origin(struct network *n, const struct source *s, struct buf *
 	char *password = origin.file != NULL ? password_from_file(origin.file, &why) : mem_strdup(UNREAD_PASSWORD);
 	if (password == NULL)
 		buf_addf(err, "%spass-file: %s", s->prefix, buf_str(&why));
-	else if (origin.file != NULL && strpbrk(password, " \t\"'") != NULL)
-		connect_advice_note_quotes();
 	buf_free(&why);
 	origin.profile = n->count - 1;
 	if (origin.file != NULL)
@@ -129,6 +127,12 @@ static bool is_exported(const struct source *s)
 	       s->variable == NULL && from_environment(s->fallback_variable) != NULL;
 }
 
+static void note_padding(const char *password)
+{
+	if (password != NULL && password_is_padded(password))
+		connect_advice_note_padding();
+}
+
 /* To the last profile. */
 static bool add_pair(struct network *n, const struct options *o, const struct source *s, struct buf *err)
 {
@@ -139,6 +143,7 @@ static bool add_pair(struct network *n, const struct options *o, const struct so
 		credentials_set_master(c, s->origin.master, s->user, password);
 	else if (is_set)
 		credentials_set(c, s->origin.kind, s->user, password);
+	note_padding(password);
 	if (is_exported(s))
 		credentials_mark_exported(c, s->origin.kind);
 	password_free(password);
@@ -337,6 +342,7 @@ static bool run_command(struct network *n, const struct options *o, const struct
 	struct buf why = BUF_INIT, message = BUF_INIT;
 	char *password = o->print_config ? NULL : password_from_command(origin->command, true, &why);
 	bool ok = o->print_config ? password_command_exists(origin->command, &why) : password != NULL || defers_secret(n, o, &why);
+	note_padding(password);
 	if (ok && !o->print_config)
 		credentials_set(n->profiles[origin->profile].credentials, origin->kind,
 				is_sentinel ? s->sentinel_user : s->user, password);

@@ -23,6 +23,20 @@ void password_free(char *password)
 	mem_wipe_free_str(password);
 }
 
+bool password_is_padded(const char *password)
+{
+	size_t len = strlen(password);
+
+	for (size_t at = 0; at < len; at++) {
+		size_t bytes =
+		    strchr("\"'\n", password[at]) ? 1 : textfile_space_len(password + at, len - at);
+
+		if (bytes > 0 && (at == 0 || at + bytes == len))
+			return true;
+	}
+	return false;
+}
+
 /* True if the first line is complete. UTF-16 is read to the end: its 0x0a may be half a character. */
 static bool has_line(const char *line, size_t len)
 {

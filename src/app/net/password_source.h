@@ -14,6 +14,8 @@ char *password_from_file(const char *path, struct buf *err);
 char *password_from_command(const char *command, bool shows_errors, struct buf *err);
 bool password_command_exists(const char *command, struct buf *err); /* does not run it */
 char *password_from_terminal(const char *question, struct buf *err);
+/* True if it starts or ends with white space or a quote, which is seldom meant. */
+bool password_is_padded(const char *password);
 void password_free(char *password); /* wipes it; accepts NULL */
 
 #endif
