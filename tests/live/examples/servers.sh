@@ -102,6 +102,14 @@ use_passwords() {
 	export REDISCLI_AUTH=$PASSWORD REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD
 }
 
+# use_password_files DIRECTORY: the same, but the passwords are in redis.pass and sentinel.pass there.
+use_password_files() {
+	use_passwords
+	mkdir -p "$1"
+	(umask 077 && echo "$REDISCLI_AUTH" >"$1/redis.pass" && echo "$REDOUBT_SENTINEL_AUTH" >"$1/sentinel.pass")
+	unset REDISCLI_AUTH REDOUBT_SENTINEL_AUTH
+}
+
 # fill SERVER: 1,000 keys.
 fill() {
 	seq -f 'set user:%g x' 1000 | at "$1" >/dev/null
