@@ -97,16 +97,16 @@ size_t textfile_space_len(const char *s, size_t len)
 	return 0;
 }
 
-static void replace_wide_spaces(struct buf *text)
+size_t textfile_plain_spaces(char *text)
 {
-	size_t used = 0, blank;
+	size_t len = strlen(text), used = 0, blank;
 
-	for (size_t i = 0; i<text->len; i += blank> 1 ? blank : 1) {
-		blank = textfile_space_len(text->data + i, text->len - i);
-		text->data[used++] = blank > 1 ? ' ' : text->data[i];
+	for (size_t i = 0; i<len; i += blank> 1 ? blank : 1) {
+		blank = textfile_space_len(text + i, len - i);
+		text[used++] = blank > 1 ? ' ' : text[i];
 	}
-	text->len = used;
-	text->data[used] = '\0';
+	text[used] = '\0';
+	return used;
 }
 
 bool textfile_decode_words(const char *data, size_t len, struct buf *out, struct buf *err)
@@ -117,6 +117,6 @@ bool textfile_decode_words(const char *data, size_t len, struct buf *out, struct
 		buf_addstr(err, TEXTFILE_HAS_NUL);
 		return false;
 	}
-	replace_wide_spaces(out);
+	out->len = textfile_plain_spaces(out->data);
 	return true;
 }

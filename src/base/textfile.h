@@ -33,5 +33,7 @@ bool textfile_add_utf8(const char *text, struct buf *out);
 /* Returns the length in bytes of the white space character at s, including Unicode spaces; 0 for
  * any other character. */
 size_t textfile_space_len(const char *s, size_t len);
+/* Replaces each Unicode space with an ordinary one. Returns the new length. */
+size_t textfile_plain_spaces(char *text);
 
 #endif

@@ -7,6 +7,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
+#include "base/textfile.h"
 
 /* --- times ------------------------------------------------------------------------------------ */
 
@@ -344,6 +345,9 @@ bool log_line_parse(char *text, size_t len, struct log_line *out)
 {
 	if (memchr(text, '\\', len) || memchr(text, ESCAPE, len))
 		remove_escapes(text);
+	/* A log that was copied from a web page has no-break spaces, which begin with this byte. */
+	if (memchr(text, 0xc2, len))
+		textfile_plain_spaces(text);
 	*out = (struct log_line){.start = text};
 	return parse_legacy(text, out) || parse_fields(text, out) || parse_bracketed(text, out) ||
 	       parse_syslog(text, out);

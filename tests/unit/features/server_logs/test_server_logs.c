@@ -529,6 +529,14 @@ static void a_part_in_another_encoding_is_read_or_reported(void **state)
 	buf_free(&text);
 }
 
+static void no_break_spaces_hide_no_line(void **state)
+{
+	(void)state;
+	assert_report(HEADER "+sdown\xc2\xa0master a\xc2\xa0"
+			     "db1 1\n",
+		      "db1:1", "| a.log | 1 | 0 | 1 |");
+}
+
 static void collect_line(char *part, size_t len, bool ends_line, void *out)
 {
 	buf_add(out, part, len);
@@ -599,6 +607,7 @@ int main(void)
 	    cmocka_unit_test(an_earlier_outage_is_no_cause),
 	    cmocka_unit_test(encodings_and_unusable_files),
 	    cmocka_unit_test(a_part_in_another_encoding_is_read_or_reported),
+	    cmocka_unit_test(no_break_spaces_hide_no_line),
 	    cmocka_unit_test(utf16_is_decoded_across_reads),
 	    cmocka_unit_test(the_newest_entries_are_kept),
 	    cmocka_unit_test(only_plain_hosts_enter_a_command),
