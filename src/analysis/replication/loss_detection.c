@@ -653,6 +653,9 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 		    old, kept,
 		    (struct loss_evidence){.lacks_keys = lacks_keys, .is_unsaved = lacks_keys});
 
+		/* The replica may itself lack the last writes, so it can prove only a loss. */
+		if (verdict == VERDICT_NO_LOSS)
+			return;
 		if (verdict == VERDICT_LOST && !is_known && g->loss.record.is_announced)
 			g->loss.record = (struct loss_record){0};
 		loss_record_verdict(m, g, old, verdict, true);

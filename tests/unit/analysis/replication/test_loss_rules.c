@@ -211,6 +211,38 @@ static void a_late_promotion_is_not_known_to_be_lossless_and_outlasts_sessions(v
 	world_end(&o.w);
 }
 
+/* The other replica is older than the new master, but no witness of the dead master's last writes. */
+static void a_replica_does_not_vouch_for_a_master_that_was_never_seen(void **state)
+{
+	(void)state;
+	for (int is_after_promotion = 0; is_after_promotion <= 1; is_after_promotion++) {
+		outage_init(&o, KIND_REPLICATION, 3, PERSISTS_SNAPSHOTS);
+		outage_write(&o, 0, 100);
+		outage_run(&o, 100);
+		outage_stop(&o, 1);
+		outage_fail(&o, 2, IS_CUT_OFF);
+		outage_write(&o, 0, 50);
+		outage_fail(&o, 0, IS_STOPPED);
+		outage_reconnect(&o, 2);
+		outage_start(&o, 1, AS_CONFIGURED);
+		outage_run(&o, 10);
+		if (!is_after_promotion)
+			outage_watch(&o);
+		outage_run(&o, 2);
+		outage_replicaof(&o, 1, AS_MASTER);
+		o.servers[2].is_blocked = true;
+		outage_replicaof(&o, 2, 1);
+		if (is_after_promotion)
+			outage_watch(&o);
+		for (int i = 0; i < 2; i++) {
+			outage_run(&o, i == 0 ? 5 : DATA_LOSS_ALERT_MS / 1000);
+			assert_int_equal(verdict(OUTAGE_PORT + 1), VERDICT_NOT_KNOWN);
+			assert_null(strstr(text, "no write was lost"));
+		}
+		world_end(&o.w);
+	}
+}
+
 static void poll_idle(int run, const char *lines)
 {
 	o.w.now += 1000;
@@ -263,6 +295,7 @@ int main(void)
 	    cmocka_unit_test(expiry_after_a_restart_is_no_write),
 	    cmocka_unit_test(kept_writes_of_an_earlier_failover_are_still_missing),
 	    cmocka_unit_test(a_late_promotion_is_not_known_to_be_lossless_and_outlasts_sessions),
+	    cmocka_unit_test(a_replica_does_not_vouch_for_a_master_that_was_never_seen),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
