@@ -12,7 +12,7 @@ bool acl_users_next(const char **list, char out[static SETTING_VALUE_BYTES])
 
 	*list += strspn(*list, " ");
 	len = strcspn(*list, " ");
-	text_format(out, SETTING_VALUE_BYTES, "%.*s", (int)len, *list);
+	text_clean(out, SETTING_VALUE_BYTES, *list, len);
 	*list += len;
 	return len > 0;
 }

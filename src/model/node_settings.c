@@ -5,6 +5,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
+#include "base/string_map.h"
 #include "base/text.h"
 #include "model/copies/copy_record.h"
 #include "model/store.h"
@@ -141,6 +142,18 @@ const char *settings_name(size_t index)
 	return index < NAME_COUNT ? names[index] : NULL;
 }
 
+size_t settings_index(const char *name)
+{
+	static struct string_map *places; /* the index plus 1 */
+
+	if (!places)
+		for (size_t i = 0; i < NAME_COUNT; i++)
+			*string_map_put(&places, names[i]) = i + 1;
+	size_t place = string_map_get(places, name);
+
+	return place > 0 ? place - 1 : NAME_COUNT;
+}
+
 const struct node_settings *node_settings_of(const struct node *n)
 {
 	static const struct node_settings none = {.users = (char *)""};
@@ -169,15 +182,13 @@ const char *settings_value(const struct node *n, const char *name,
 			   char out[static SETTING_VALUE_BYTES])
 {
 	const char *at = node_settings_of(n)->values;
+	size_t index = settings_index(name);
 
-	for (size_t i = 0; at && i < NAME_COUNT; i++) {
-		if (strcmp(names[i], name) == 0)
-			return settings_next_value(&at, out);
-		at = strchr(at, ';');
-		if (at)
-			at++;
-	}
-	return NULL;
+	if (!at || index == NAME_COUNT)
+		return NULL;
+	for (; index > 0 && *at; at++)
+		index -= *at == ';';
+	return settings_next_value(&at, out);
 }
 
 void node_settings_free(struct node_settings *s)
@@ -215,16 +226,18 @@ void node_settings_merge(struct node_settings *s, const struct setting *items, s
 {
 	struct buf merged = BUF_INIT;
 	const char *list = s->values;
+	const char *fresh[NAME_COUNT + 1] = {0}; /* the last one takes unknown names */
 	char old[SETTING_VALUE_BYTES];
 
 	if (count == 0)
 		return;
+	for (size_t k = 0; k < count; k++)
+		fresh[settings_index(items[k].name)] = items[k].value;
 	for (size_t i = 0; i < NAME_COUNT; i++) {
 		const char *value = settings_next_value(&list, old);
 
-		for (size_t k = 0; k < count; k++)
-			if (strcmp(items[k].name, names[i]) == 0)
-				value = items[k].value;
+		if (fresh[i])
+			value = fresh[i];
 		buf_addstr(&merged, value ? value : UNKNOWN);
 		buf_addch(&merged, ';');
 	}

@@ -76,6 +76,8 @@ struct node_settings {
 /* Return the name of the index-th setting of a scope; NULL past the end. */
 const char *settings_name(size_t index);
 const char *compared_setting_name(size_t index);
+/* The inverse of settings_name. Returns an index past the end for any other name. */
+size_t settings_index(const char *name);
 /* Paths are read for the recovery plan, and may differ between members. */
 bool setting_is_path(const char *name);
 /* False if n ignores the setting in its mode, so that its value is not worth comparing. */

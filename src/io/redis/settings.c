@@ -4,6 +4,7 @@
 
 #include "base/number.h"
 #include "base/span.h"
+#include "base/string_map.h"
 #include "model/facts.h"
 
 /* Stores the next word in *out and advances *rest. Returns false at the end. */
@@ -119,21 +120,37 @@ void settings_clear(struct settings_facts *out)
 		out->numbers[c] = FACT_UNKNOWN;
 }
 
+/* Returns the first row of SERVER_CONFIG with that name, or CONFIG_COUNT. */
+static unsigned first_config_named(const char *name)
+{
+	static struct string_map *rows; /* the row plus 1 */
+
+	if (!rows)
+		for (unsigned c = CONFIG_COUNT; c-- > 0;)
+			*string_map_put(&rows, server_config_name(c)) = c + 1;
+	size_t place = string_map_get(rows, name);
+
+	return place > 0 ? (unsigned)place - 1 : CONFIG_COUNT;
+}
+
 void settings_parse_value(struct settings_facts *out, const struct reply *name,
 			  const struct reply *value)
 {
-	for (unsigned c = 0; c < CONFIG_COUNT; c++)
-		if (reply_is(name, server_config_name(c)))
-			out->numbers[c] = read_value(c, (struct span){value->str, value->len});
-	for (size_t i = 0; settings_name(i) && out->count < SETTINGS_MAX; i++) {
-		if (!reply_is(name, settings_name(i)))
-			continue;
-		struct setting *s = &out->items[out->count++];
+	char key[sizeof(out->items->name)];
 
-		copy_text(s->name, sizeof(s->name), name);
-		copy_text(s->value, sizeof(s->value), value);
+	copy_text(key, sizeof(key), name);
+	/* A setting with several values has consecutive rows. */
+	for (unsigned c = first_config_named(key);
+	     c < CONFIG_COUNT && reply_is(name, server_config_name(c)); c++)
+		out->numbers[c] = read_value(c, (struct span){value->str, value->len});
+	const char *stored = settings_name(settings_index(key));
+
+	if (!stored || !reply_is(name, stored) || out->count == SETTINGS_MAX)
 		return;
-	}
+	struct setting *s = &out->items[out->count++];
+
+	memcpy(s->name, key, strlen(key) + 1);
+	copy_text(s->value, sizeof(s->value), value);
 }
 
 /* Stores no users if the list is too long: a truncated list would make existing users look lost. */
