@@ -23,6 +23,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/cluster/slot_heat.c src/analysis/cluster/slot_heat.h
 
 libanalysis_a_SOURCES += \
+	src/analysis/copies/best_copies.c src/analysis/copies/best_copies.h \
 	src/analysis/copies/copies.c src/analysis/copies/copies.h \
 	src/analysis/copies/copy_text.c src/analysis/copies/copy_text.h \
 	src/analysis/copies/overwrite.c src/analysis/copies/overwrite.h

@@ -2,11 +2,12 @@
 
 #include "analysis/copies/copy_text.h"
 
-json_t *copy_json(const struct model *m, const struct node *n, int64_t now_ms)
+json_t *copy_json(const struct model *m, const struct node *n, int64_t now_ms,
+		  struct best_copies *bests)
 {
 	if (n->is_sentinel)
 		return json_null();
-	struct copy c = copy_of(m, n), best = copy_best(m, n);
+	struct copy c = copy_of(m, n), best = best_copies_get(bests, m, n);
 	json_t *o = json_object();
 
 	json_object_set_new(o, "state", value_string(copy_state_name(c.state)));

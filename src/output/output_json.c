@@ -387,7 +387,7 @@ static json_t *state_json(const struct model *m, const struct node *n)
 			 value_number(s.reported_ms != 0 && s.reported_ms <= model_now_ms(m) ? model_now_ms(m) - s.reported_ms : FACT_UNKNOWN));
 }
 
-static json_t *node_json(const struct model *m, const struct node *n, int64_t now_ms)
+static json_t *node_json(const struct model *m, const struct node *n, int64_t now_ms, struct best_copies *bests)
 {
 	const struct info_facts *f = &n->info;
 	bool known = node_answers(n);
@@ -414,7 +414,7 @@ static json_t *node_json(const struct model *m, const struct node *n, int64_t no
 	json_object_set_new(o, "input_kbps", known ? value_real(f->input_kbps) : json_null());
 	json_object_set_new(o, "output_kbps", known ? value_real(f->output_kbps) : json_null());
 	json_object_set_new(o, "certificate_left_seconds", value_number(certificate_left_s(m, certificate_of(n), now_ms)));
-	json_object_set_new(o, "copy", copy_json(m, n, now_ms));
+	json_object_set_new(o, "copy", copy_json(m, n, now_ms, bests));
 	json_object_set_new(o, "load", load_json(n, now_ms));
 	json_object_set_new(o, "latency_ms", known ? value_real(n->link.rtt_us / 1000.0) : json_null());
 	json_object_set_new(o, "age_ms", value_age(now_ms, n->info_at_ms));
@@ -442,6 +442,7 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 {
 	json_t *o = json_object(), *masters = json_array(), *shards = json_array();
 	json_t *sentinels = json_array(), *nodes = json_array();
+	struct best_copies bests = {0};
 	struct verdict v;
 	health_deployment(m, d, now_ms, &v);
 	for (size_t i = 0; i < d->group_count; i++) {
@@ -453,8 +454,9 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 	FOR_EACH_NODE(n, m, d->id) {
 		if (n->is_sentinel)
 			json_array_append_new(sentinels, sentinel_json(n, now_ms));
-		json_array_append_new(nodes, node_json(m, n, now_ms));
+		json_array_append_new(nodes, node_json(m, n, now_ms, &bests));
 	}
+	best_copies_free(&bests);
 	json_object_set_new(o, "name", value_text(d->name));
 	json_object_set_new(o, "kind", d->kind == KIND_UNKNOWN ? json_null()
 							       : value_string(deployment_kind_name(d->kind)));

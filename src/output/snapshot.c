@@ -5,6 +5,7 @@
 #include "analysis/alert/fault.h"
 #include "analysis/cluster/dissent.h"
 #include "analysis/cluster/open_slots.h"
+#include "analysis/copies/best_copies.h"
 #include "analysis/copies/copy_text.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/failover/readiness.h"
@@ -215,6 +216,7 @@ static const struct row headings = {
 struct server_table {
 	const struct snapshot *s;
 	struct arena texts;
+	struct best_copies bests;
 	struct row *rows;
 	size_t count;
 	int widths[COLUMNS];
@@ -267,7 +269,7 @@ static void add_problem(struct server_table *t, struct row *r, const struct node
 
 static void add_data(struct server_table *t, struct row *r, const struct node *n)
 {
-	const struct copy copy = copy_of(t->s->m, n), best = copy_best(t->s->m, n);
+	const struct copy copy = copy_of(t->s->m, n), best = best_copies_get(&t->bests, t->s->m, n);
 	enum copy_order order = copy_compare(&copy.held, &best.survives);
 	bool differs =
 	    copy.held.kind == DATA_KEYS && (order == COPY_OLDER || order == COPY_DIVERGED);
@@ -443,6 +445,7 @@ void snapshot_servers(struct snapshot *s)
 	if (release)
 		text_page_row(&s->page, "version", "%s", release);
 	free(t.rows);
+	best_copies_free(&t.bests);
 	arena_clear(&t.texts);
 }
 
