@@ -218,6 +218,26 @@ static bool is_refused_by_a_replica(const struct model *m, const struct group *g
 	return false;
 }
 
+/* A login is judged by its text, so two replicas that share one have tried it on all replicas. */
+static bool replicas_refuse_each_other(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+	const char *previous = "";
+	size_t sharing = 0;
+
+	FOR_EACH_MEMBER(n, m, g) {
+		const char *login = node_settings_of(n)->replication_login;
+
+		if (n == master || !login || n->config_refused != ERROR_NONE)
+			continue;
+		sharing = strcmp(login, previous) == 0 ? sharing + 1 : 1;
+		previous = login;
+		if (sharing <= 2 && is_refused_by_a_replica(m, g, n))
+			return true;
+	}
+	return false;
+}
+
 bool logins_rules_differ(const struct model *m, const struct node *master)
 {
 	FOR_EACH_MEMBER(n, m, model_group(m, master->group_id))
@@ -234,10 +254,9 @@ bool logins_differ(const struct model *m, const struct group *g)
 	FOR_EACH_MEMBER(n, m, g)
 		if (master && n != master &&
 		    (find_lost_password(master, n, &lost) ||
-		     acl_lost_right(master, n).loss != RIGHT_KEPT ||
-		     is_refused_by_a_replica(m, g, n)))
+		     acl_lost_right(master, n).loss != RIGHT_KEPT))
 			return true;
-	return false;
+	return master && replicas_refuse_each_other(m, g);
 }
 
 bool logins_fail_with_master(const struct model *m, const struct group *g)

@@ -63,7 +63,7 @@ static void read_options(int argc, char **argv, struct world *w, struct options 
 	while ((c = getopt_long(argc, argv, "", names, NULL)) != -1)
 		switch (c) {
 		case 'r':
-			w->group_size = number(optarg, 0, 9) + 1;
+			w->group_size = number(optarg, 0, 2000) + 1;
 			break;
 		case 's':
 			w->sentinel_count = number(optarg, 1, 99);

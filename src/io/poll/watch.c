@@ -369,6 +369,8 @@ static void on_follow(struct ev_loop *loop, ev_prepare *p, int events)
 	(void)events;
 	if (w->nodes_dirty)
 		follow_nodes(w);
+	if (w->has_new_logins)
+		watch_confirm_logins(w);
 	watch_scan_groups_if_due(w);
 }
 
@@ -533,7 +535,7 @@ uint32_t watch_unsettled_id(const struct watch *w)
 
 bool watch_settled(const struct watch *w)
 {
-	if (w->nodes_dirty || w->groups_now || watch_unsettled_id(w) != 0)
+	if (w->nodes_dirty || w->groups_now || w->has_new_logins || watch_unsettled_id(w) != 0)
 		return false;
 	FOR_EACH_DEPLOYMENT(d, w->config.model)
 		for (size_t i = 0; d->kind == KIND_SENTINEL && i < d->group_count; i++)

@@ -91,6 +91,7 @@ struct entry { /* a node that is watched */
 	int64_t logins_ms;       /* watch_settings.c sent ACL LIST last */
 	int64_t switchover_until_ms; /* a switchover needs its logins until then; 0: none has read them */
 	bool logins_differ;      /* in its group, at the last reply */
+	bool has_new_logins;     /* watch_confirm_logins has yet to compare them */
 	bool has_asked_commands; /* on this connection */
 	int64_t sentinel_errors; /* a Sentinel's count of errors at its last ACL LOG */
 	int64_t culprits_ms, acl_log_ms, rivals_ms; /* watch_culprits.c asks not before these */
@@ -167,6 +168,7 @@ struct watch {
 	unsigned lists_on_change; /* the same in watch_change.c */
 	unsigned generation;
 	bool nodes_dirty;        /* the links do not follow the model yet */
+	bool has_new_logins;     /* some entry has */
 	bool kinds_open;         /* of some targets it is not known whether they are Sentinels: groups may tell */
 	bool groups_dirty;       /* something got better or worse */
 	bool groups_now;         /* groups may have come: not to be put off */
@@ -304,6 +306,7 @@ bool watch_compared_is_pending(const struct entry *e);
 const struct reply *watch_strip_acl_rules(struct entry *e, const char *arg, const struct reply *reply, struct reply *out);
 /* Call after a reply to ASK_ACL_RULES has been applied. */
 void watch_note_logins(struct entry *e, const struct observation *obs);
+void watch_confirm_logins(struct watch *w);
 
 void watch_ask_users(struct entry *e);
 void watch_note_users(struct entry *e, bool is_barred); /* after each answer */

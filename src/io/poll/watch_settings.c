@@ -70,6 +70,7 @@ void watch_note_users(struct entry *e, bool is_barred)
 #define MISMATCH_INTERVAL_MS 5000 /* an operator may be changing the passwords */
 #define DIALOG_INTERVAL_MS   2000
 #define KEPT_MS              5000 /* after the end of a switchover */
+#define CONFIRMED_AT_ONCE    16 /* members; a larger group is compared once per turn of the loop */
 
 static enum acl_comparison comparison_of(const struct entry *e, const struct node *n)
 {
@@ -181,7 +182,7 @@ bool watch_awaits_logins(const struct watch *w, uint32_t group_id)
 		const struct entry *e = watch_find_up(w, n->id);
 
 		if (e && is_read_for_switchover(e) &&
-		    (link_has_pending(e->link, ASK_ACL_RULES) ||
+		    (e->has_new_logins || link_has_pending(e->link, ASK_ACL_RULES) ||
 		     link_has_pending(e->link, ASK_APPLICATIONS)))
 			return true;
 	}
@@ -256,12 +257,28 @@ static void confirm_differences(struct watch *w, const struct group *g)
 	FOR_EACH_MEMBER(n, m, g) {
 		if (!(e = watch_find_up(w, n->id)))
 			continue;
+		e->has_new_logins = false;
 		e->logins_differ = is_read_for_switchover(e) ? is_in_doubt : differ;
 		if (is_in_doubt && e->logins_ms < logins_last_change_ms(m, g, n))
 			ask_again(w, n, 0);
 	}
 	if (master && logins_rules_differ(m, master) && (e = watch_find_up(w, master->id)))
 		watch_ask_applications(e);
+}
+
+void watch_confirm_logins(struct watch *w)
+{
+	w->has_new_logins = false;
+	for (size_t i = 0; i < w->entry_count; i++) {
+		struct entry *e = w->entries[i];
+		const struct node *n =
+		    e->has_new_logins ? model_node(w->config.model, e->id) : NULL;
+		const struct group *g = n ? model_group(w->config.model, n->group_id) : NULL;
+
+		e->has_new_logins = false;
+		if (g)
+			confirm_differences(w, g);
+	}
 }
 
 /* --- replies ---------------------------------------------------------------------------------- */
@@ -281,7 +298,9 @@ void watch_note_logins(struct entry *e, const struct observation *obs)
 
 	if (own && acl_allows(own, "@all @slow @connection command command|info"))
 		ask_commands(e, n);
-	if (g)
+	if (g && g->member_count > CONFIRMED_AT_ONCE)
+		e->has_new_logins = e->watch->has_new_logins = true;
+	else if (g)
 		confirm_differences(e->watch, g);
 }
 
