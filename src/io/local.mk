@@ -56,6 +56,7 @@ libio_a_SOURCES += \
 	src/io/recording/keyframe_hooks.c \
 	src/io/recording/keyframe_private.h \
 	src/io/recording/keyframe_read.c \
+	src/io/recording/keyframe_search.c src/io/recording/keyframe_search.h \
 	src/io/recording/keyframe_wire.c \
 	src/io/recording/legacy_fields.c src/io/recording/legacy_fields.h \
 	src/io/recording/local_entry.c src/io/recording/local_entry.h \

@@ -120,7 +120,8 @@ void series_set_cells(struct series *s, enum series_id id, size_t place, size_t 
 {
 	size_t newest = place_of(s->newest);
 	uint16_t cell = pack(value);
-	for (size_t i = place; i < place + count; i++)
+	bool is_all_gaps = s->column[id] == 0 && s->constant[id] == 0;
+	for (size_t i = place; !(is_all_gaps && cell == CELL_GAP) && i < place + count; i++)
 		put_cell(s, id, i, cell);
 	if (newest >= place && newest < place + count)
 		s->now[id] = value;

@@ -17,7 +17,7 @@
 
 #define UNSEEN_EVENTS_MS       86400000
 #define OWN_TRIES              4
-#define FOREIGN_TRIES          6 /* files of any targets that are tried first, about 2 ms each */
+#define FOREIGN_TRIES          6      /* files of any targets that are tried first */
 #define IMMEDIATE_REPLAY_BYTES 200000 /* replayed before the first frame, in about 4 ms */
 #define STEP_US                5000   /* replay time between checks for key presses */
 
@@ -135,6 +135,8 @@ static bool load_file(struct app *app, const struct history_file *file, bool mus
 	app->history_load = loader;
 	ok = replay_open(&loader->past, &err);
 	loader->options.replay_file = NULL; /* the path is owned by the file list */
+	ok = ok &&
+	     (!file->is_foreign || player_may_end_with(loader->past.replay->player, app->model));
 	ok = ok && start_import(app, &err);
 	*is_unrelated = !ok && err.len == 0 && file->is_foreign;
 	buf_free(&err);

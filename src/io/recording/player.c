@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "base/units.h"
 #include "io/recording/keyframe.h"
+#include "io/recording/keyframe_search.h"
 #include "io/recording/legacy_fields.h"
 #include "io/recording/recorder.h"
 #include "io/recording/recording.h"
@@ -21,6 +22,7 @@
 
 #define CHUNKS_MAX (64u * 1024 * 1024)
 #define FORMAT_OF_2_0 12
+#define TICKS_BYTES   64 /* more than the ticks that follow the last key frame of a closed history */
 
 struct chunk {
 	struct chunk_head head;
@@ -764,6 +766,32 @@ bool player_scan_segment(struct player *p, size_t segment, const struct player_s
 			ok = scan_chunk(p, &p->chunks[i], scanner);
 	entry_reader_filter(p->reader, NULL, NULL);
 	return ok;
+}
+
+static void note_observation(const struct entry *e, void *has_observation)
+{
+	(void)e;
+	*(bool *)has_observation = true;
+}
+
+/* True if nothing was observed after the last key frame. */
+static bool ends_with_state(struct player *p)
+{
+	bool has_observation = false;
+	const struct player_scanner scanner = { .take = note_observation, .owner = &has_observation };
+
+	return player_bytes_after_last_state(p) <= TICKS_BYTES &&
+	       player_scan_segment(p, p->state_count - 1, &scanner) && !has_observation;
+}
+
+bool player_may_end_with(struct player *p, const struct model *m)
+{
+	struct buf frame = BUF_INIT;
+	bool may = !ends_with_state(p) || !read_state(p, p->state_count - 1, &frame) || frame.len == 0 ||
+		   keyframe_may_mention(&frame, m);
+
+	buf_free(&frame);
+	return may;
 }
 
 /* --- skimming -------------------------------------------------------------------------------- */

@@ -86,5 +86,8 @@ struct player_scanner {
 /* Passes on the wanted observations without parsing them. False: the segment is damaged. Playing needs a player_seek
  * afterwards. */
 bool player_scan_segment(struct player *p, size_t segment, const struct player_scanner *scanner);
+/* A quick test. False if the model at the recording's end has no node and no named deployment of m. Playing needs a
+ * player_seek afterwards. */
+bool player_may_end_with(struct player *p, const struct model *m);
 
 #endif

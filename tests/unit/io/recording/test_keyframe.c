@@ -16,6 +16,7 @@ static unsigned watched_tick(struct model *m, int64_t now_ms, int64_t wall_ms);
 #include "model/failover/failovers.h"
 #include "io/recording/keyframe.h"
 #include "io/recording/keyframe_private.h"
+#include "io/recording/keyframe_search.h"
 #include "analysis/replication/lag.h"
 
 #define DELTAS_MAX 64
@@ -664,6 +665,43 @@ static void test_key_twice(void **state)
 	twin_end();
 }
 
+static bool may_mention(const struct buf *frame, const char *host, uint16_t port, const char *name)
+{
+	struct model *m = model_new(1);
+	struct target_facts target = { .name = name };
+	struct observation obs = { .question = ASK_TARGET, .recv_ms = 1, .u.target = &target };
+	snprintf(target.addr.host, sizeof(target.addr.host), "%s", host);
+	target.addr.port = port;
+	model_apply(m, &obs);
+	bool may = keyframe_may_mention(frame, m);
+	model_free(m);
+	return may;
+}
+
+static void test_search(void **state)
+{
+	const struct target_facts targets[] = {
+		{ .addr = { .host = "10.0.0.1", .port = 6379 }, .name = "sessions" },
+		{ .addr = { .host = "db2", .port = 1 } },
+		{ .addr = { .host = "::1", .port = 65535 } },
+		{ .addr = { .host = "/run/redis.sock" } },
+	};
+	const size_t count = sizeof(targets) / sizeof(targets[0]);
+	struct model *m = model_new(1);
+	(void)state;
+	for (size_t i = 0; i < count; i++)
+		model_apply(m, &(struct observation){ .question = ASK_TARGET, .recv_ms = 1, .u.target = &targets[i] });
+	struct buf frame = saved(m);
+	for (size_t i = 0; i < count; i++)
+		assert_true(may_mention(&frame, targets[i].addr.host, targets[i].addr.port, NULL));
+	assert_true(may_mention(&frame, "10.0.0.9", 6379, "sessions"));
+	assert_false(may_mention(&frame, "10.0.0.9", 6379, "queues"));
+	assert_false(may_mention(&frame, "10.0.0.1", 6380, NULL));
+	assert_false(may_mention(&frame, "10.0.0.10", 6379, NULL));
+	buf_free(&frame);
+	model_free(m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -679,6 +717,7 @@ int main(void)
 		cmocka_unit_test(test_events_damaged),
 		cmocka_unit_test(test_ids),
 		cmocka_unit_test(test_key_twice),
+		cmocka_unit_test(test_search),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
