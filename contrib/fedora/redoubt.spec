@@ -29,6 +29,8 @@ BuildRequires:  (valkey or redis)
 BuildRequires:  openssl
 BuildRequires:  pkgconfig(cmocka)
 %endif
+# --serve loads it with dlopen.
+Requires:       libmicrohttpd
 Suggests:       python3
 Suggests:       (valkey or redis)
 

@@ -11,7 +11,7 @@
 
 #ifdef HAVE_MICROHTTPD
 
-#include <microhttpd.h>
+#include "features/serve/mhd.h"
 
 #define CONNECTIONS_MAX  32
 #define CONNECTION_BYTES (16 * 1024) /* limit for a request, including headers */
@@ -32,16 +32,16 @@ static enum MHD_Result send_response(struct MHD_Connection *c, unsigned status, 
 				     struct buf *body)
 {
 	struct MHD_Response *r =
-	    MHD_create_response_from_buffer(body->len, body->data, MHD_RESPMEM_MUST_COPY);
+	    mhd.create_response_from_buffer(body->len, body->data, MHD_RESPMEM_MUST_COPY);
 	enum MHD_Result sent;
 
 	if (!r)
 		return MHD_NO;
-	MHD_add_response_header(r, MHD_HTTP_HEADER_CONTENT_TYPE, type);
+	mhd.add_response_header(r, MHD_HTTP_HEADER_CONTENT_TYPE, type);
 	if (status == MHD_HTTP_METHOD_NOT_ALLOWED)
-		MHD_add_response_header(r, MHD_HTTP_HEADER_ALLOW, "GET, HEAD");
-	sent = MHD_queue_response(c, status, r);
-	MHD_destroy_response(r);
+		mhd.add_response_header(r, MHD_HTTP_HEADER_ALLOW, "GET, HEAD");
+	sent = mhd.queue_response(c, status, r);
+	mhd.destroy_response(r);
 	return sent;
 }
 
@@ -81,12 +81,12 @@ static enum MHD_Result on_request(void *owner, struct MHD_Connection *c, const c
 
 static bool has_epoll(void)
 {
-	return MHD_is_feature_supported(MHD_FEATURE_EPOLL) == MHD_YES;
+	return mhd.is_feature_supported(MHD_FEATURE_EPOLL) == MHD_YES;
 }
 
 static const union MHD_DaemonInfo *info(const struct http_server *s, enum MHD_DaemonInfoType type)
 {
-	return MHD_get_daemon_info(s->daemon, type);
+	return mhd.get_daemon_info(s->daemon, type);
 }
 
 /* Without epoll no single descriptor covers all connections, so a timer polls while any is open. */
@@ -104,7 +104,7 @@ static void schedule_polling(struct http_server *s)
 
 static void run(struct http_server *s)
 {
-	MHD_run(s->daemon);
+	mhd.run(s->daemon);
 	if (!has_epoll())
 		schedule_polling(s);
 }
@@ -126,7 +126,7 @@ static struct MHD_Daemon *start(struct http_server *s, const struct sockaddr *at
 	unsigned flags =
 	    (has_epoll() ? MHD_USE_EPOLL : 0) | (at->sa_family == AF_INET6 ? MHD_USE_IPv6 : 0);
 
-	return MHD_start_daemon(flags, 0, NULL, NULL, on_request, s, MHD_OPTION_SOCK_ADDR, at,
+	return mhd.start_daemon(flags, 0, NULL, NULL, on_request, s, MHD_OPTION_SOCK_ADDR, at,
 				MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
 				MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_BYTES,
 				MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_S, MHD_OPTION_END);
@@ -153,6 +153,8 @@ struct http_server *http_server_new(struct ev_loop *loop, const struct endpoint 
 	struct addrinfo *found;
 	char port[12], addr[ENDPOINT_TEXT_BYTES];
 
+	if (!mhd_load(err))
+		return NULL;
 	endpoint_format(at, addr);
 	snprintf(port, sizeof(port), "%u", (unsigned)at->port);
 	if (getaddrinfo(at->host, port, &hints, &found) != 0) {
@@ -180,7 +182,7 @@ void http_server_free(struct http_server *s)
 		return;
 	ev_io_stop(s->loop, &s->ready);
 	ev_timer_stop(s->loop, &s->tick);
-	MHD_stop_daemon(s->daemon);
+	mhd.stop_daemon(s->daemon);
 	free(s);
 }
 

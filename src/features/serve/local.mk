@@ -4,4 +4,5 @@ libfeatures_a_SOURCES += \
 	src/features/serve/metrics.c \
 	src/features/serve/metrics_private.h \
 	src/features/serve/metrics_servers.c \
+	src/features/serve/mhd.c src/features/serve/mhd.h \
 	src/features/serve/serve.c src/features/serve/serve.h

@@ -15,14 +15,14 @@
 
 #ifdef HAVE_MICROHTTPD
 
-#include <microhttpd.h>
+#include "features/serve/mhd.h"
 
 #define BODY_BYTES (8 * 1024 * 1024) /* more than the sockets of both sides hold */
 
 static bool has_epoll;
 
 /* Overrides libmicrohttpd's function, to simulate a system without epoll. */
-enum MHD_Result MHD_is_feature_supported(enum MHD_FEATURE feature)
+static enum MHD_Result is_feature_supported(enum MHD_FEATURE feature)
 {
 	return feature != MHD_FEATURE_EPOLL || has_epoll ? MHD_YES : MHD_NO;
 }
@@ -79,6 +79,8 @@ static void serve(bool with_epoll)
 	struct http_server *s;
 
 	has_epoll = with_epoll;
+	assert_true(mhd_load(&err));
+	mhd.is_feature_supported = is_feature_supported;
 	s = http_server_new(loop, &at, handle_request, NULL, &err);
 	assert_non_null(s);
 	for (int caller = 0; caller < 2; caller++) {
