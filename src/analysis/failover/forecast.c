@@ -175,11 +175,10 @@ static int64_t link_down_allowed(const struct sentinel_instance *master, enum fo
 static bool is_second_master(const struct model *m, const struct group *g, const struct node *n,
 			     const struct listed_facts *f)
 {
-	if (n->id == model_node_resolve(m, g->master_id) || f->flags & SFLAG_PROMOTED || group_promotes(m, g, n))
-		return false;
-	if (!node_is_connected(n) || n->info_at_ms == 0)
-		return f->role_reported == ROLE_MASTER;
-	return node_says_master(n);
+	bool is_master = !node_is_connected(n) || n->info_at_ms == 0 ? f->role_reported == ROLE_MASTER : node_says_master(n);
+	/* group_promotes reads every Sentinel's list, so it comes last. */
+	return is_master && n->id != model_node_resolve(m, g->master_id) && !(f->flags & SFLAG_PROMOTED) &&
+	       !group_promotes(m, g, n);
 }
 
 /* True if the Sentinel has had time to renew the INFO that it chooses by. It polls each second only once the master
