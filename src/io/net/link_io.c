@@ -491,6 +491,15 @@ void link_warm(const struct link *l)
 	CPU_CACHE_WARM_MEMBERS(l, out, bytes_out);
 }
 
+/* A snapshot sends each follow-up before it reads the next link, so that this server works meanwhile. */
+static void flush_early(struct link *l)
+{
+	if (l->freed || !l->config.is_brief || !l->dirty_prev)
+		return;
+	link_unmark_dirty(l);
+	link_flush(l);
+}
+
 void link_on_readable(struct ev_loop *loop, ev_io *w, int events)
 {
 	struct link *l = w->data;
@@ -509,6 +518,7 @@ void link_on_readable(struct ev_loop *loop, ev_io *w, int events)
 		link_continue_proxy(l);
 	else
 		go_on(l, true);
+	flush_early(l);
 	link_leave(l);
 }
 
@@ -531,6 +541,7 @@ void link_on_writable(struct ev_loop *loop, ev_io *w, int events)
 	} else {
 		link_connect_failed(l, stream_error(&l->stream));
 	}
+	flush_early(l);
 	link_leave(l);
 }
 
