@@ -13,7 +13,7 @@ bench_timed_SOURCES = bench/timed.c
 bench_timed_LDADD =
 CLEANFILES += $(EXTRA_PROGRAMS)
 EXTRA_DIST += bench/distance bench/large.sh bench/load bench/logs.sh bench/network.sh bench/replay bench/run bench/scrape.sh bench/servers.sh bench/thin \
-	bench/changes.sh bench/memkeys.py bench/memkeys.sh bench/replies.sh bench/waits.sh bench/watchers.py bench/watchers.sh
+	bench/changes.sh bench/memkeys.py bench/memkeys.sh bench/once.sh bench/replies.sh bench/waits.sh bench/watchers.py bench/watchers.sh
 
 # Benchmarks measure what packages contain. ./run and ./check optimise less, so their directory gets a second build.
 BENCH_BUILD = case ' $(CFLAGS) ' in *' -O2 '*) ;; *) mkdir -p optimised && cd optimised && \
