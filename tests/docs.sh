@@ -1,6 +1,6 @@
 #!/bin/bash
 # What the program writes into the documents is what it writes today; man page and completions do what they are for;
-# what the pages name is there, and their examples run.
+# what the pages name is there, and their examples have a test.
 set -u
 
 src=${REDOUBT_SRCDIR:-$(cd "$(dirname "$0")/.." && pwd)}
@@ -165,40 +165,10 @@ done
 
 # --- examples --------------------------------------------------------------------------------------
 
-# Each example with jq in docs/scripting.md runs on recordings in place of a server, and finds something in one.
-recordings=(
-	"sentinel-crash.rec --at 2026-11-21T16:50:15Z"
-	"sentinel-split.rec --at 2026-11-21T20:27:30Z"
-	sentinel-crash.rec
-	refused.rec
-	cluster-crash.rec
-)
-# finds_something EXAMPLE: what it says is left in `said`.
-finds_something() {
-	local recording words
-	said=
-	for recording in "${recordings[@]}"; do
-		sed "s,^redoubt,'$build/redoubt' -c /dev/null,
-			s,--replay incident.rec\\|127.0.0.1:26379,--replay '$src/tests/golden/'$recording," "$1" >"$1.sh"
-		words=$(bash "$1.sh" 2>&1) || { said="$recording: $words" && return 1; }
-		said+=$words
-	done
-	[ -n "$said" ]
-}
-if command -v jq >/dev/null 2>&1; then
-	mkdir "$work/examples"
-	awk -v to="$work/examples/" '/^```/ { inside = !inside; block++; next } inside { print >(to block) }' \
-		docs/scripting.md
-	for example in $(grep -l 'jq ' "$work"/examples/*); do
-		if finds_something "$example"; then
-			echo "ok - an example of docs/scripting.md: $(sed -n '2s/^ *//p' "$example")"
-		else
-			fail "docs/scripting.md: $(cat "$example"): ${said:-finds nothing}"
-		fi
-	done
-else
-	echo "# skip jq is not here"
-fi
+# A live test runs the marked examples of each page.
+while read -r file; do
+	grep -Fqx "run_scenes $file" tests/live/examples_*.sh || fail "no live test runs the examples of $file"
+done < <(grep -l '^ *<!-- example ' README.md docs/*.md)
 
 # --- what the program has of them ------------------------------------------------------------------
 

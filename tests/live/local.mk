@@ -6,7 +6,7 @@ LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults same_word 
 	kept_after_removal migration late kept_limits doctor record plan_actions add_members doctor_rules demo plain scripts switchover agreement nearby \
 	promotion stream_budget takeover lifecycle failovers cluster sentinel surges stream_quiet kept_only_clients give_back_proof \
 	preflight dashboard moved late_strangers many_masters uncounted load writes one_place watchman \
-	switchover_outdated sentinels core_cluster successor roll data starter evidence endpoint proxy reach copies \
+	examples_scripting switchover_outdated sentinels core_cluster successor roll data starter evidence endpoint proxy reach copies \
 	hangup cli rescue fresh_once grafana_tiles client_errors names slow contact bastion gates tls_probe core_crash replay replies long_hosts service_names host_names gate_lists
 .PHONY: first-tier check-unit check-core check-idle check-rest check-live check-large
 # The first tier leaves out the unit tests that need more than about 3 s of CPU time, and builds only what it runs.
