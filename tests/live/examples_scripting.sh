@@ -60,6 +60,7 @@ scene_switchover() {
 scene_dead_master() {
 	use_passwords
 	stage_sentinel
+	await_reply db3:6379 'uptime_in_seconds:[0-9]{2}' info server
 	kill_node db1:26379
 	kill_node db2:26379
 	kill_node db1:6379
@@ -69,7 +70,7 @@ scene_dead_master() {
 	block plugin >check_redoubt
 	chmod +x check_redoubt
 	await_example check
-	VARIES=done: example promote # what it knows about lost writes depends on when the links broke
+	VARIES=done: example promote # the loss verdict depends on when the links broke
 }
 
 restart_db2() {
