@@ -1,7 +1,7 @@
 #!/bin/bash
 # The examples of docs/scripting.md.
 #
-# shellcheck disable=SC2317 source-path=SCRIPTDIR source=examples/scenes.sh
+# shellcheck disable=SC2034,SC2317 source-path=SCRIPTDIR source=examples/scenes.sh
 . "$(dirname "$0")/examples/scenes.sh"
 
 # await_subscribers COUNT: that many redoubt processes receive the Sentinels' events.
