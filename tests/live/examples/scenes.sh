@@ -72,9 +72,7 @@ play_scene() {
 # --- outside ---------------------------------------------------------------------------------------
 
 isolated() {
-	local map=()
-	[ "$UID" = 0 ] || map=(--map-root-user)
-	unshare "${map[@]}" --net --uts --pid --fork --mount-proc --kill-child \
+	unshare --net --uts --pid --fork --mount-proc --kill-child \
 		sh -c 'mount -t tmpfs -o mode=755 tmpfs /run && TMPDIR=/run exec "$@"' sh "$@"
 }
 
@@ -99,7 +97,7 @@ run_scenes() {
 	[ -z "${SCENE:-}" ] || play_scene
 	command -v python3 >/dev/null || skip_all "python3 is not installed"
 	isolated sh -c 'ip netns add probe && ip link add type veth && ip link add type bridge' 2>/dev/null ||
-		skip_all "it needs network namespaces"
+		skip_all "it needs root and network namespaces"
 	export USED_BLOCKS=$WORK/used-blocks
 	for scene in ${ONLY:-$(page list | awk '!seen[$1]++ { print $1 }')}; do run_scene "$scene"; done
 	[ -n "${ONLY:-}" ] || [ $((FAILED + SKIPPED)) != 0 ] ||
