@@ -3,6 +3,7 @@
     page.py list PAGE                    prints SCENE NAME for each marked block
     page.py print PAGE SCENE NAME        prints a block
     page.py run PAGE SCENE NAME STATUS   runs a console block, and prints what is wrong with it
+    page.py screen PAGE SCENE NAME       compares a block with the part of a screen on standard input
 
 A command must exit with 0, the last command with STATUS, and a command before `echo $?` with the status on the page.
 Each line of output on the page must be printed by its command, apart from MASKS. Other lines may be printed too.
@@ -132,6 +133,12 @@ def join_session(commands, outputs):
     return "".join(line.rstrip() + "\n" for line in lines)
 
 
+def write_block(page, scene, name, text):
+    block = find_block(page, scene, name)
+    before, after = block.string[:block.start("text")], block.string[block.end("text"):]
+    page.write_text(before + textwrap.indent(text, block["indent"]) + after)
+
+
 def run_example(page, scene, name, last_status):
     commands, shown = split_session(find_block(page, scene, name)["text"])
     printed, statuses = run_session(commands)
@@ -143,9 +150,18 @@ def run_example(page, scene, name, last_status):
     if errors:
         sys.exit("\n".join([*errors, session]))
     if is_update:
-        block = find_block(page, scene, name)
-        before, after = block.string[:block.start("text")], block.string[block.end("text"):]
-        page.write_text(before + textwrap.indent(session, block["indent"]) + after)
+        write_block(page, scene, name, session)
+
+
+def judge_screen(page, scene, name, screen):
+    if not screen:
+        sys.exit("the screen has no such box")
+    if os.environ.get("UPDATE_EXAMPLES"):
+        write_block(page, scene, name, screen)
+    elif not os.environ.get("STATUS_ONLY"):
+        errors = list(wrong_outputs([name], [find_block(page, scene, name)["text"]], [screen]))
+        if errors:
+            sys.exit("\n".join([*errors, screen]))
 
 
 def main(action, path, scene="", name="", status="0"):
@@ -155,6 +171,8 @@ def main(action, path, scene="", name="", status="0"):
             print(block["scene"], block["name"])
     elif action == "print":
         print(textwrap.dedent(find_block(page, scene, name)["text"]), end="")
+    elif action == "screen":
+        judge_screen(page, scene, name, sys.stdin.read())
     else:
         run_example(page, scene, name, int(status))
 

@@ -52,6 +52,24 @@ judge_example() {
 	pass "$SCENE $name"
 }
 
+# open_screen ARGUMENT...: redoubt in a terminal, for screen_keys, type_line and the like.
+open_screen() {
+	command -v tmux >/dev/null || skip_all "tmux is not installed"
+	screen_start 80x24 redoubt "$@"
+}
+
+# screen_example NAME TITLE REGEX: once the screen shows REGEX, the block must match the dialog or pane with that title.
+screen_example() {
+	echo "$SCENE $1" >>"$USED_BLOCKS"
+	wait_screen "$3" 90 || bail "$SCENE $1"
+	wait_for 30 "the box '$2' matches" judge_box "$1" "$2" || bail "$SCENE $1" "$(judge_box "$1" "$2" 2>&1)"
+	pass "$SCENE $1"
+}
+
+judge_box() {
+	screen_text | sed -n "/^┌ $2/,/^└/p" | page screen "$SCENE" "$1"
+}
+
 # --- inside a scene's namespaces -------------------------------------------------------------------
 
 play_scene() {
