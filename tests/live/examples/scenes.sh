@@ -59,6 +59,7 @@ open_screen() {
 }
 
 # screen_example NAME TITLE REGEX: once the screen shows REGEX, the block must match the dialog or pane with that title.
+# ROWS=/FIRST/,/LAST/ before the call selects a part of it.
 screen_example() {
 	echo "$SCENE $1" >>"$USED_BLOCKS"
 	wait_screen "$3" 90 || bail "$SCENE $1"
@@ -67,7 +68,7 @@ screen_example() {
 }
 
 judge_box() {
-	screen_text | sed -n "/^┌ $2/,/^└/p" | page screen "$SCENE" "$1"
+	screen_text | sed -n "/^┌ $2/,/^└/p" | sed -n "${ROWS:-}p" | page screen "$SCENE" "$1"
 }
 
 # --- inside a scene's namespaces -------------------------------------------------------------------
