@@ -30,4 +30,10 @@ done
 printf '[deployment a]\ntargets = 127.0.0.1:%s\npass-command = cat %s\n' "$M" "$WORK/padded" >"$WORK/padded.conf"
 check "and in a command's output" blames_padding -c "$WORK/padded.conf"
 REDISCLI_AUTH=$'hunter2\n' check "and in the environment" blames_padding "127.0.0.1:$M"
+
+(umask 077 && echo wrong >"$WORK/wrong")
+scli "$S" acl setuser default '>hunter2 ' >/dev/null
+(umask 077 && echo 'hunter2 ' >"$WORK/padded")
+check "a data node's refusal is not blamed on the Sentinels' password" grep -F "(--pass-file, --user)" \
+	<("$REDOUBT" --once --pass-file "$WORK/wrong" --sentinel-pass-file "$WORK/padded" "127.0.0.1:$S" 2>&1)
 finish

@@ -15,12 +15,18 @@ static const char *const tls_advice[LINK_CAUSE_COUNT] = {
     [LINK_CAUSE_OWN_CERTIFICATE] = "give a valid client certificate with --cert FILE --key FILE",
 };
 
-static bool has_passwords, has_padding, has_guessed, has_guessed_servers;
+static bool has_passwords, has_guessed, has_guessed_servers;
+static bool has_data_padding, has_sentinel_padding;
 
 static const char *login_advice(enum role role, bool is_missing)
 {
+	bool has_padding =
+	    (has_data_padding && role != ROLE_SENTINEL) ||
+	    (has_sentinel_padding && (role == ROLE_SENTINEL || role == ROLE_UNKNOWN));
+
+	/* The padded one may belong to another deployment. */
 	if (has_padding && !is_missing)
-		return "check the password: it starts or ends with a space, newline or quote";
+		return "check the passwords: one starts or ends with a space, newline or quote";
 	if (role == ROLE_UNKNOWN)
 		return is_missing
 			   ? "use --pass-file for data nodes, and --sentinel-pass-file for "
@@ -79,9 +85,12 @@ const char *connect_advice(const struct model *m, const struct node *n)
 		   : "check the address, and --proxy if it is behind a bastion";
 }
 
-void connect_advice_note_padding(void)
+void connect_advice_note_padding(bool is_for_sentinels)
 {
-	has_padding = true;
+	if (is_for_sentinels)
+		has_sentinel_padding = true;
+	else
+		has_data_padding = true;
 }
 
 void connect_advice_note_guess(void)

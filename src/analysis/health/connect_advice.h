@@ -7,7 +7,7 @@
 /* Call at startup: whether this process was given passwords is no part of a model or recording. */
 void connect_advice_set_has_passwords(bool value);
 /* Call if a password starts or ends with a space or a quote, which may not be meant as its part. */
-void connect_advice_note_padding(void);
+void connect_advice_note_padding(bool is_for_sentinels);
 /* Call if the only target is guessed, and so is denied the data nodes' password. */
 void connect_advice_note_guess(void);
 /* Call if its data nodes are denied that password too. */

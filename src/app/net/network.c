@@ -127,10 +127,10 @@ static bool is_exported(const struct source *s)
 	       s->variable == NULL && from_environment(s->fallback_variable) != NULL;
 }
 
-static void note_padding(const char *password)
+static void note_padding(const char *password, enum credential_kind kind)
 {
 	if (password != NULL && password_is_padded(password))
-		connect_advice_note_padding();
+		connect_advice_note_padding(kind == CREDENTIAL_SENTINEL);
 }
 
 /* To the last profile. */
@@ -143,7 +143,7 @@ static bool add_pair(struct network *n, const struct options *o, const struct so
 		credentials_set_master(c, s->origin.master, s->user, password);
 	else if (is_set)
 		credentials_set(c, s->origin.kind, s->user, password);
-	note_padding(password);
+	note_padding(password, s->origin.kind);
 	if (is_exported(s))
 		credentials_mark_exported(c, s->origin.kind);
 	password_free(password);
@@ -342,7 +342,7 @@ static bool run_command(struct network *n, const struct options *o, const struct
 	struct buf why = BUF_INIT, message = BUF_INIT;
 	char *password = o->print_config ? NULL : password_from_command(origin->command, true, &why);
 	bool ok = o->print_config ? password_command_exists(origin->command, &why) : password != NULL || defers_secret(n, o, &why);
-	note_padding(password);
+	note_padding(password, origin->kind);
 	if (ok && !o->print_config)
 		credentials_set(n->profiles[origin->profile].credentials, origin->kind,
 				is_sentinel ? s->sentinel_user : s->user, password);
