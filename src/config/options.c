@@ -496,9 +496,13 @@ static bool sets_deployment(const struct option_info *info)
 	       info->special == set_insecure || info->offset == AT(askpass);
 }
 
-/* The ports of data nodes, Sentinels and cluster nodes in the servers' own manuals, and their neighbours. */
-static bool is_server_port(uint16_t port)
+/* True for one host with a port that the servers' own manuals use, or a neighbouring port. */
+static bool looks_like_server(const struct endpoint *e)
 {
+	uint16_t port = e->port;
+
+	if (strcmp(e->host, "0.0.0.0") == 0 || strcmp(e->host, "::") == 0)
+		return false;
 	return (port >= 6379 && port <= 6399) || (port >= 26379 && port <= 26399) || (port >= 7000 && port <= 7009);
 }
 
@@ -507,7 +511,7 @@ static bool is_serve_address(const struct option_info *info, const char *next)
 {
 	struct endpoint e;
 	return info->special == set_serve && next != NULL && next[0] != '-' && endpoint_parse(&e, next, 0) &&
-	       !endpoint_is_unix(&e) && e.port != 0 && !is_server_port(e.port) && endpoint_is_numeric(&e);
+	       !endpoint_is_unix(&e) && e.port != 0 && !looks_like_server(&e) && endpoint_is_numeric(&e);
 }
 
 static void wipe(char *text)
