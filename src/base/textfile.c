@@ -99,11 +99,17 @@ size_t textfile_space_len(const char *s, size_t len)
 
 size_t textfile_plain_spaces(char *text)
 {
-	size_t len = strlen(text), used = 0, blank;
+	size_t len = strlen(text), used = 0;
 
-	for (size_t i = 0; i<len; i += blank> 1 ? blank : 1) {
-		blank = textfile_space_len(text + i, len - i);
-		text[used++] = blank > 1 ? ' ' : text[i];
+	for (size_t i = 0; i < len;) {
+		size_t space_bytes = textfile_space_len(text + i, len - i);
+
+		if (space_bytes > 1) {
+			text[used++] = ' ';
+			i += space_bytes;
+		} else {
+			text[used++] = text[i++];
+		}
 	}
 	text[used] = '\0';
 	return used;
