@@ -1,5 +1,5 @@
 #!/bin/bash
-# A packaged program switches a Sentinel master over, as an ordinary user and outside the checkout:
+# A packaged program serves metrics and switches a Sentinel master over, as an ordinary user and outside the checkout:
 #
 #   tests/packaged.sh redoubt_VERSION_ARCH.deb | redoubt-VERSION-linux-ARCH.tar.xz | /usr/bin/redoubt
 #
@@ -20,6 +20,8 @@ need_redoubt
 build_tool judge
 # shellcheck source=live/switchover/set.sh
 . "$SRC/tests/live/switchover/set.sh"
+# shellcheck source=live/prometheus/http.sh
+. "$SRC/tests/live/prometheus/http.sh"
 
 AS_USER=()
 if [ "$UID" = 0 ]; then
@@ -27,9 +29,15 @@ if [ "$UID" = 0 ]; then
 	chmod 711 "$WORK" && chown 65534:65534 "$WORK/home"
 fi
 
+PACKAGED=("${AS_USER[@]}" env -i -C "$WORK/home" HOME="$WORK/home" PATH=/usr/bin:/bin REDISCLI_AUTH="$PASSWORD"
+	REDOUBT_SENTINEL_AUTH="$SENTINEL_PASSWORD" "$REDOUBT")
+
 packaged() {
-	timeout 60 "${AS_USER[@]}" env -i -C "$WORK/home" HOME="$WORK/home" PATH=/usr/bin:/bin REDISCLI_AUTH="$PASSWORD" \
-		REDOUBT_SENTINEL_AUTH="$SENTINEL_PASSWORD" "$REDOUBT" "$@" </dev/null
+	timeout 60 "${PACKAGED[@]}" "$@" </dev/null
+}
+
+has_metrics() {
+	http_get "$1" /metrics | grep '^redoubt_health'
 }
 
 switch_over() {
@@ -40,6 +48,14 @@ check "${file##*/} runs" packaged --version
 packaged --version | sed 's/^/# /'
 start_set
 wait_check 30 "--once reports a healthy deployment" packaged --once "127.0.0.1:${S[0]}"
+
+free_ports 1
+"${PACKAGED[@]}" --no-history --serve="127.0.0.1:${PORTS[0]}" "127.0.0.1:${S[0]}" </dev/null &
+service=$!
+OTHER_PIDS+=("$service")
+wait_check 60 "--serve responds" has_metrics "${PORTS[0]}"
+signal_child TERM "$service"
+
 choose
 old=$(master_port)
 count count
