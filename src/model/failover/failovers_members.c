@@ -112,6 +112,8 @@ static struct failover_record *obtain(struct model *m, struct group *g, struct n
 	/* A master that is cut off does not learn that the others have flagged it. */
 	bool was_apart = (old->cluster_info_at_ms != 0 && !old->cluster_info.state_ok) || newest_failure_report(old) != NULL;
 	const struct cluster *c = deployment_get(m, g->deployment_id)->cluster;
+	/* Only its peers report on a hidden master, and they may have been cut off with it. */
+	was_apart |= c != NULL && old->is_hidden;
 	/* Their unanswered pings show it sooner. An old report counts only with a longer wait. */
 	for (size_t i = 0; c != NULL && i < c->report_count; i++) {
 		const struct bus_ping *ping = bus_report_ping(&c->reports[i], old->id);

@@ -89,6 +89,28 @@ static void cluster_by_hand(void **state)
 	world_end(&w);
 }
 
+/* The only node that redoubt reaches may have been cut off together with the old master. */
+static void replacement_of_a_hidden_master_has_no_known_cause(void **state)
+{
+	struct world w = world_new();
+	(void)state;
+	target(&w, 7002);
+	link_up(&w, 7002);
+	info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100, "");
+	cluster_nodes(&w, 7002, BEFORE(""));
+	for (int port = 7001; port <= 7006; port++)
+		if (port != 7002)
+			link_state(&w, id_at(&w, port), LINK_FAILED, "no connection");
+	tick(&w, 9000);
+	cluster_nodes(&w, 7002, BEFORE(""));
+	tick(&w, 1000);
+	assert_true(node_at(&w, 7001)->is_hidden);
+	cluster_nodes(&w, 7002, AFTER(""));
+	assert_int_equal(records(&w), 1);
+	assert_int_equal(record(&w, 0)->cause, CAUSE_UNKNOWN);
+	world_end(&w);
+}
+
 #define SWAPPED                                                                                    \
 	LINE_SLAVE(CID1, 7001, "", "", CID4, 7) LINE_MASTER(CID4, 7004, "", "", 7, " 0-5460") REST
 
@@ -390,6 +412,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(cluster_crash),
 		cmocka_unit_test(cluster_by_hand),
+		cmocka_unit_test(replacement_of_a_hidden_master_has_no_known_cause),
 		cmocka_unit_test(cluster_named_first),
 		cmocka_unit_test(cluster_some_named_first),
 		cmocka_unit_test(cluster_one_leads_elsewhere),
