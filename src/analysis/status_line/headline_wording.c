@@ -344,6 +344,7 @@ static const char *shortest_for(enum problem_kind kind)
 {
 	static const char *const templates[PROBLEM_COUNT] = {
 	    [PROBLEM_KEYS_DELETED] = "keys were deleted",
+	    [PROBLEM_DATA_DOUBTED] = "[{master} may have lost data|data may be lost]",
 	    [PROBLEM_SECOND_MASTER] = "{node} is a second master",
 	    [PROBLEM_SECOND_MASTER_KEPT] = "{node} is a second master",
 	};
@@ -400,8 +401,6 @@ static void word_line(const struct headline_ctx *t, struct wording *out)
 static void word_cause(const struct headline_ctx *t, struct wording *out)
 {
 	struct format_ctx format = t->format;
-	const struct problem servers = {.node_id = t->cause->subject.node_ids[0],
-					.count = (int64_t)t->cause->servers};
 	struct cause_text text;
 
 	format.without_ages = t->h->dates_cause;
@@ -411,8 +410,7 @@ static void word_cause(const struct headline_ctx *t, struct wording *out)
 	if (t->cause->accepts_writes && !t->cause_replaces)
 		PUT(out->least, "%s: cut off, but accepting writes", text.subject);
 	else if (t->cause->kind == ROOT_PROCESS_DOWN && t->cause->servers > 1)
-		PUT(out->least, "%s",
-		    EXPAND(t, &servers, "{node} and {others} more refuse connections"));
+		PUT(out->least, "%zu servers refuse connections", t->cause->servers);
 	else if (t->cause->kind == ROOT_PARTITION)
 		PUT(out->least, "a partition cuts off %s", text.subject);
 	else if (t->cause->kind == ROOT_HOST_ISOLATED && t->cause->subject.count == 1)

@@ -31,6 +31,41 @@ static void dead_master_host_is_critical_before_down_after(void **state)
 	world_end(&n.w);
 }
 
+/* With the addresses, the shortest form would not fit beside CLUSTER DOWN in 80 columns. */
+static void shortest_cause_counts_the_stopped_servers(void **state)
+{
+	static const char *const places[] = {A, B, C, B, C, A};
+	static const char nodes[] = NODE(CID1, A, 7001, "myself,", "master", "-", " 0-5460")
+	    NODE(CID2, B, 7002, "", "master", "-", " 5461-10922")
+		NODE(CID3, C, 7003, "", "master", "-", " 10923-16383")
+		    NODE(CID4, B, 7004, "", "slave", CID1, "")
+			NODE(CID5, C, 7005, "", "slave", CID2, "")
+			    NODE(CID6, A, 7006, "", "slave", CID3, "");
+	struct world w = cluster_at(nodes, places);
+	const struct cluster_info_facts down = {.state_ok = false};
+	const struct link_facts refused = {.state = LINK_FAILED, .cause = LINK_CAUSE_REFUSED};
+
+	(void)state;
+	tick(&w, 20000);
+	for (int i = 0; i < 6; i++) {
+		uint32_t id = id_in(&w, places[i], 7001 + i);
+		bool has_stopped = i == 1 || i == 2;
+		struct observation o = observe(&w, has_stopped ? ASK_LINK : ASK_CLUSTER_INFO, id);
+
+		if (has_stopped)
+			o.u.link = &refused;
+		else
+			o.u.cluster_info = &down;
+		apply(&w, &o);
+		if (i >= 4)
+			info_replica_as(&w, id, "cluster", 7001 + i, places[i - 3], 7001 + i - 3,
+					100, "master_link_status:down\r\n");
+	}
+	tick(&w, 1000);
+	assert_has(line_of(&w).least, "2 servers refuse connections");
+	world_end(&w);
+}
+
 static void blocked_link_blames_no_server(void **state)
 {
 	struct net n = net_new();
@@ -700,6 +735,7 @@ int main(void)
 	    cmocka_unit_test(a_host_that_keeps_going_silent_is_named),
 	    cmocka_unit_test(no_host_is_blamed_if_all_go_silent),
 	    cmocka_unit_test(blocked_bus_needs_no_new_replica),
+	    cmocka_unit_test(shortest_cause_counts_the_stopped_servers),
 	};
 
 	if (!headless_ready())

@@ -53,6 +53,7 @@ static void replicated_bytes_reveal_earlier_data_loss(void **state)
 	(void)state;
 	assert_has(line_of(&w).text,
 		   "the master has been empty since its start 20 s ago, and its older replica had");
+	assert_string_equal(line_of(&w).least, "21001 may have lost data");
 	assert_logged(&w, "its older replica had data");
 	world_end(&w);
 }
