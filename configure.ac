@@ -1,5 +1,5 @@
 AC_PREREQ([2.69])
-AC_INIT([redoubt], [2.0.0])
+AC_INIT([redoubt], [2.1.0])
 AC_CONFIG_SRCDIR([src/main.c])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_HEADERS([config.h])

@@ -6,7 +6,7 @@
 %global __requires_exclude_from ^%{_bindir}/kubectl-redoubt$
 
 Name:           redoubt
-Version:        2.0.0
+Version:        2.1.0
 Release:        1%{?dist}
 Summary:        Terminal dashboard for Redis and Valkey high availability
 License:        BSD-3-Clause

@@ -21,7 +21,7 @@ spec:
       automountServiceAccountToken: false
       containers:
         - name: redoubt
-          image: registry.example/redoubt:2.0.0
+          image: registry.example/redoubt:2.1.0
           args: [--no-keep-writes, --events, --format, json, "sentinel:26379"]
           env:
             - name: REDISCLI_AUTH
