@@ -1,4 +1,6 @@
 /* The start of each precompiled header. It is none itself, since gcc could take a stale one. */
+#include "config.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
