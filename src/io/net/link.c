@@ -180,6 +180,12 @@ static bool may_be_reset_by_firewall(const struct link *l)
 	       !endpoint_is_loopback(&l->config.addr);
 }
 
+/* A proxy or a mapped address also closes the connection when only the tunnel has ended. */
+static bool is_relayed(const struct link *l)
+{
+	return link_has_proxy(l) || !endpoint_equal(&l->config.addr, link_identity(l));
+}
+
 void link_lost(struct link *l, const char *reason)
 {
 	/* A process that exits resets the connections that it has not accepted. Only the next attempt shows that. */
@@ -194,7 +200,7 @@ void link_lost(struct link *l, const char *reason)
 		drop_requests(l);
 		return;
 	}
-	if (may_be_reset_by_firewall(l))
+	if (may_be_reset_by_firewall(l) || (l->answered && is_relayed(l)))
 		l->stream.cause = LINK_CAUSE_PROXY;
 	link_drop(l, l->answered ? LINK_LOST : LINK_FAILED,
 		  l->stream.refused ? ERROR_TLS : ERROR_OTHER, reason);
