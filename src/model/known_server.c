@@ -148,14 +148,20 @@ void known_servers_remember(struct model *m)
 			node_get(m, n->id)->is_known_server = true;
 }
 
+/* True for an address in standalone replication that is known only from its replicas' replies. */
+static bool is_named_only_by_replicas(const struct model *m, const struct node *n)
+{
+	return model_deployment(m, n->deployment_id)->kind == KIND_REPLICATION && !n->is_target &&
+	       !has_replied(n) && !has_id(n) && n->lag_at_ms == 0;
+}
+
 /* A replica that restarts with a mistyped replicaof still loads the data of its real master. */
 static bool is_known_only_by_data(const struct model *m, const struct node *n)
 {
 	const struct node *replica;
 	bool found = false;
 
-	if (model_deployment(m, n->deployment_id)->kind != KIND_REPLICATION || n->is_target ||
-	    has_replied(n) || has_id(n) || n->lag_at_ms != 0)
+	if (!is_named_only_by_replicas(m, n))
 		return false;
 	for (size_t cursor = 0; (replica = next_follower(m, n, &cursor));) {
 		if (had_link(replica))
@@ -168,6 +174,14 @@ static bool is_known_only_by_data(const struct model *m, const struct node *n)
 bool node_may_be_mistyped(const struct model *m, const struct node *n)
 {
 	return n && (node_is_mere_address(m, n) || is_known_only_by_data(m, n));
+}
+
+bool node_is_named_by_one_replica(const struct model *m, const struct node *n)
+{
+	size_t cursor = 0;
+
+	return n && is_named_only_by_replicas(m, n) && next_follower(m, n, &cursor) &&
+	       !next_follower(m, n, &cursor);
 }
 
 /* --- who names an address --------------------------------------------------------------------- */

@@ -19,6 +19,11 @@ bool node_is_mere_address(const struct model *m, const struct node *n);
  * Their data makes it a known server, so this changes the wording of a step, but no step.
  */
 bool node_may_be_mistyped(const struct model *m, const struct node *n);
+/*
+ * True for a standalone master that only one replica names. After a mistyped REPLICAOF command, that
+ * replica's INFO is the same as after its master's crash.
+ */
+bool node_is_named_by_one_replica(const struct model *m, const struct node *n);
 /* Returns a replica or a Sentinel that has n as its master; or NULL. */
 const struct node *node_named_as_master_by(const struct model *m, const struct node *n);
 /* The same, or else a Sentinel that lists n as a replica. */

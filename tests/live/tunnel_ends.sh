@@ -1,6 +1,8 @@
 #!/bin/bash
 # The tunnel to an idle master ends, and its replica is promoted. The old master may still accept writes.
 #
+# Functions are called through wait_for.
+# shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/containers/namespace.sh" --net --mount
 . "$(dirname "$0")/lib.sh"

@@ -487,12 +487,22 @@ static bool takes_address_for_server(const struct plan_step *step)
 	       step->kind == PLAN_BACKUP || step->form == STEP_CHECK_TARGET;
 }
 
+/* A promotion would create a second master if the replica only has a wrong address. */
+static const struct node *find_doubted_master(const struct model *m, const struct group *g)
+{
+	const struct node *n = g ? model_node(m, g->master_id) : NULL;
+
+	return node_is_named_by_one_replica(m, n) && answer_of(n) == ANSWER_NONE ? n : NULL;
+}
+
 /* Returns the first mere address that the step is about; or NULL. */
 static const struct node *find_doubted(const struct model *m, const struct plan_step *step)
 {
 	const struct group *g = model_group(m, step->about.group_id);
 	const struct node *n = step->form == STEP_REPOINT ? plan_target(m, step) : NULL;
 
+	if (step->form == STEP_PROMOTE)
+		return find_doubted_master(m, g);
 	if (step->about.kind == PROBLEM_LISTS_EMPTY && g)
 		n = model_node(m, g->master_id);
 	for (size_t i = 0; takes_address_for_server(step) && i < step->server_count; i++)
@@ -538,6 +548,11 @@ static void mention_doubt(const struct format_ctx *s, const struct plan_step *st
 	}
 	ADD(doubt, ". If it is right: ");
 	prepend(out->reason, doubt);
+	if (step->form == STEP_PROMOTE) {
+		ADD(out->text, " if %s was its master", NAME(s, n->id));
+		ADD(out->brief, " if %s was its master", NAME(s, n->id));
+		return;
+	}
 	if (step->server_count > 1 || !step->is_ready || step->form == STEP_FIND ||
 	    !node_named_by(s->m, n))
 		return;

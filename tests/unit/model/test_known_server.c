@@ -108,13 +108,12 @@ static void a_wrong_replicaof_is_checked_first_and_its_files_are_kept(void **sta
 
 static void a_replica_with_data_but_no_link_has_its_address_checked(void **state)
 {
-	struct world w = replica_of_silent_address(-1, 10), lost = replica_of_silent_address(5, 10);
+	struct world w = replica_of_silent_address(-1, 10);
 	struct world named = replica_of_silent_address(-1, 10);
 
 	(void)state;
 	assert_critical(&w, "NO MASTER", "has never answered", "check the address");
 	assert_has(first_step(&w, REPLICA).reason, "replicaof of " HOST ":21002");
-	assert_lacks(first_step(&lost, REPLICA).reason, "never answered");
 	target(&named, WRONG); /* the operator names it too */
 	tick(&named, 0);
 	assert_lacks(first_step(&named, REPLICA).reason, "never answered");
@@ -125,7 +124,21 @@ static void a_replica_with_data_but_no_link_has_its_address_checked(void **state
 		assert_int_equal(plan->steps[i].form, usual->steps[i].form);
 	world_end(&named);
 	world_end(&w);
-	world_end(&lost);
+}
+
+/* The link that ended 5 s ago may have been the link to the real master. */
+static void a_lone_replica_has_its_address_checked_before_its_promotion(void **state)
+{
+	struct world w = replica_of_silent_address(5, 10);
+
+	(void)state;
+	assert_int_equal(plan_at(&w, REPLICA)->steps[0].form, STEP_PROMOTE);
+	assert_has(first_step(&w, REPLICA).text, "if " HOST ":21009 was its master");
+	assert_has(first_step(&w, REPLICA).reason, "replicaof of " HOST ":21002");
+	target(&w, WRONG);
+	tick(&w, 0);
+	assert_lacks(first_step(&w, REPLICA).reason, "never answered");
+	world_end(&w);
 }
 
 static void no_empty_replica_is_promoted_beside_a_running_master(void **state)
@@ -321,6 +334,7 @@ int main(void)
 	    cmocka_unit_test(a_server_stays_known_when_its_replica_restarts_empty),
 	    cmocka_unit_test(a_wrong_replicaof_is_checked_first_and_its_files_are_kept),
 	    cmocka_unit_test(a_replica_with_data_but_no_link_has_its_address_checked),
+	    cmocka_unit_test(a_lone_replica_has_its_address_checked_before_its_promotion),
 	    cmocka_unit_test(no_empty_replica_is_promoted_beside_a_running_master),
 	    cmocka_unit_test(a_lone_target_is_started_only_if_the_history_knows_it),
 	    cmocka_unit_test(an_outdated_address_is_no_second_master),
