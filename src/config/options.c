@@ -241,7 +241,7 @@ static bool add_server_logs(struct options *o, const char *value, struct buf *er
 
 static const struct option_info options[] = {
 	{ 'c', "config", OPTION_TEXT, "FILE", false, AT(config_file), 0, 0, NULL,
-	  "read this configuration file; the default is $XDG_CONFIG_HOME/redoubt/redoubt.conf, and /dev/null means none" },
+	  "read this configuration file; the default is $XDG_CONFIG_HOME/redoubt/redoubt.conf. Give /dev/null to read no file" },
 	{ 0, "deployment", OPTION_SPECIAL, "DEPLOYMENT", false, 0, 0, 0, set_deployment,
 	  "use only this configured deployment; repeatable" },
 	{ 0, "list-deployments", OPTION_FLAG, NULL, false, AT(list_deployments), 0, 0, NULL,
@@ -294,7 +294,7 @@ static const struct option_info options[] = {
 	{ 0, "read-only", OPTION_FLAG, NULL, false, AT(read_only), 0, 0, NULL,
 	  "disable every action; the screen shows READ-ONLY" },
 	{ 0, "rewrite-config", OPTION_SETTING, "try|require|never", false, 0, 0, 0, NULL,
-	  "choose whether to save new roles and settings with CONFIG REWRITE; required for a standalone switchover" },
+	  "choose whether redoubt saves new roles and settings with CONFIG REWRITE. A switchover without Sentinel or Cluster requires this option" },
 	{ 0, "failover-manager", OPTION_SETTING, "NAME", false, 0, 0, 0, NULL,
 	  "the tool that manages failovers, such as Pacemaker or keepalived" },
 	{ 0, "probe", OPTION_FLAG, NULL, false, AT(probe), 0, 0, NULL,
@@ -304,9 +304,9 @@ static const struct option_info options[] = {
 	{ 0, "events", OPTION_SPECIAL, NULL, false, 0, 0, 0, set_events,
 	  "print the events of all servers, one per line, until interrupted" },
 	{ 0, "switchover", OPTION_TEXT, "NAME", false, AT(switchover), 0, 0, NULL,
-	  "gracefully replace the master NAME (a name or address) with a replica" },
+	  "pause writes on the master NAME (a name or address), then promote a replica" },
 	{ 0, "to", OPTION_TEXT, "ADDRESS|VERSION", false, AT(to), 0, 0, NULL,
-	  "with --switchover: the replica to promote. With --roll, --ok-to-stop or --wait-ready: the new version" },
+	  "with --switchover: the replica to promote. With --roll, --ok-to-stop or --wait-ready: the server version that you upgrade to" },
 	{ 0, "repair", OPTION_TEXT, "NAME", false, AT(repair), 0, 0, NULL,
 	  "finish or roll back an interrupted switchover of the master NAME (a name or address)" },
 	{ 0, "drain", OPTION_TEXT, "HOST", false, AT(drain), 0, 0, NULL,
@@ -316,7 +316,7 @@ static const struct option_info options[] = {
 	{ 0, "ok-to-stop", OPTION_TEXT, "ADDRESS,...", false, AT(ok_to_stop), 0, 0, NULL,
 	  "check whether these nodes or hosts can stop together now. Exit status: 0 yes, 1 yes with less safety, 2 no, 3 unknown" },
 	{ 0, "wait-ready", OPTION_TEXT, "ADDRESS,...", false, AT(wait_ready), 0, 0, NULL,
-	  "wait until these nodes or hosts are ready after a restart. Exit status: 0 ready, 2 late or stuck, 3 unknown" },
+	  "wait until these nodes or hosts are ready after a restart. Exit status: 0 ready, 2 timed out or stuck, 3 unknown" },
 	{ 0, "since", OPTION_TEXT, "TIME", false, AT(since), 0, 0, NULL,
 	  "with --roll or --wait-ready: count only restarts after TIME. "
 	  "With --explain: start the report at TIME. "
@@ -324,26 +324,26 @@ static const struct option_info options[] = {
 	{ 0, "within", OPTION_SECONDS, "SECONDS", false, AT(within_ms), 1, 86400, NULL,
 	  "how long to wait. "
 	  "--wait-ready waits for the nodes (default 900). "
-	  "--ok-to-stop waits for a yes. "
+	  "--ok-to-stop waits until the nodes can stop. "
 	  "--switchover and --drain wait for a busy server (default 60)" },
 	{ 0, "accept-replicas", OPTION_TEXT, "NAME", false, AT(accept_replicas), 0, 0, NULL,
 	  "after you retire a replica of the master NAME, make a running redoubt expect fewer replicas" },
 	{ 0, "lost-writes", OPTION_FLAG, NULL, false, AT(lost_writes), 0, 0, NULL,
-	  "list the writes that a running redoubt has kept from old masters" },
+	  "list the writes that failovers lost and a running redoubt has copied" },
 	{ 0, "give-back", OPTION_TEXT, "NAME", false, AT(give_back), 0, 0, NULL,
-	  "apply an old master's kept writes to the new master" },
+	  "apply the writes that redoubt copied from an old master to the new master" },
 	{ 0, "dry-run", OPTION_FLAG, NULL, false, AT(dry_run), 0, 0, NULL,
 	  "with --give-back: list what would happen to each key, and write nothing" },
 	{ 0, "save", OPTION_FLAG, NULL, false, AT(save), 0, 0, NULL,
-	  "with --give-back: save the writes to files in the current directory instead" },
+	  "with --give-back: save the writes to files in the current directory, and do not apply them" },
 	{ 0, "yes", OPTION_FLAG, NULL, false, AT(yes), 0, 0, NULL,
 	  "with --switchover, --repair, --drain or --give-back: skip the confirmation; required without a terminal" },
 	{ 0, "may-lose-writes", OPTION_FLAG, NULL, false, AT(may_lose_writes), 0, 0, NULL,
 	  "with --switchover and --yes: proceed even if writes can be lost" },
 	{ 0, "anyway", OPTION_FLAG, NULL, false, AT(anyway), 0, 0, NULL,
 	  "with --switchover: accept a replica that would lose keys or refuse writes as master. "
-	  "With --switchover or --drain: override fixed roles. "
-	  "With --give-back --yes: apply the writes although they can undo later commands" },
+	  "With --switchover or --drain: proceed even if a restart would restore the old roles. "
+	  "With --give-back --yes: apply the old master's writes even if they can undo newer changes" },
 	{ 0, "serve", OPTION_SPECIAL, "ADDRESS:PORT", true, 0, 0, 0, set_serve,
 	  "run without a screen, and serve http://ADDRESS:PORT/metrics, /snapshot and /healthz; default 127.0.0.1:9379" },
 	{ 0, "format", OPTION_SPECIAL, FORMAT_WORDS, false, 0, 0, 0, set_format,
@@ -357,11 +357,11 @@ static const struct option_info options[] = {
 	{ 0, "record-max", OPTION_SPECIAL, "SIZE", false, 0, 0, 0, set_record_max,
 	  "limit the total size of the recording and its earlier files; SIZE is in bytes, or ends in K, M or G" },
 	{ 0, "no-history", OPTION_FLAG, NULL, false, AT(no_history), 0, 0, NULL,
-	  "do not keep a history of this session" },
+	  "do not record this session automatically" },
 	{ 0, "keep-writes", OPTION_FLAG, NULL, false, AT(always_keep_writes), 0, 0, NULL,
-	  "keep the old master's writes at every failover; redoubt then reads replication streams, and servers count it as a replica" },
+	  "keep a copy of the writes that each failover loses. redoubt then reads replication streams, so servers count it as a replica" },
 	{ 0, "no-keep-writes", OPTION_FLAG, NULL, false, AT(no_keep_writes), 0, 0, NULL,
-	  "never read a replication stream to keep writes, even after a confirmation; overrides --keep-writes" },
+	  "never read a replication stream to copy lost writes, even for an action that you confirm; overrides --keep-writes" },
 	{ 0, "explain", OPTION_FLAG, NULL, false, AT(explain), 0, 0, NULL,
 	  "print an incident report from the server logs given as arguments (- is standard input); accepts --events and --format json" },
 	{ 0, "until", OPTION_TEXT, "TIME", false, AT(until), 0, 0, NULL,

@@ -98,21 +98,22 @@ static const struct doctor_rule rules[] = {
      .why =
 	 "Whoever reaches its port can read and delete everything, and gain control of the host.",
      .advice =
-	 "1. Have clients log in as user default with the new password; until it is set, any "
-	 "works\n"
+	 "1. Have clients log in as user default with the new password. Until step 4, servers "
+	 "accept any password\n"
 	 "2. On each Sentinel: SENTINEL SET <name> auth-pass <password>\n"
 	 "3. On all servers: CONFIG SET masteruser default and CONFIG SET masterauth <password>\n"
 	 "4. On all: CONFIG SET requirepass <password> and <rewrite>\n"
-	 "\nOr, if clients, replicas and Sentinels all run on its host: CONFIG SET protected-mode "
+	 "\nOr, if clients, replicas and Sentinels all run on the server's host: CONFIG SET "
+	 "protected-mode "
 	 "yes",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/security/",
      .of_node = lacks_password},
     {.id = "sentinel-no-password",
      .severity = FINDING_WARNING,
-     .what = "a Sentinel that others reach requires neither a password nor TLS",
+     .what = "a Sentinel on the network requires neither a password nor TLS",
      .why = "Anyone who reaches the port can start a failover, and send clients to another master.",
-     .advice = "1. Have clients log in to Sentinels as user default with the new password; until "
-	       "it is set, any works\n"
+     .advice = "1. Have clients log in to Sentinels as user default with the new password. Until "
+	       "step 3, Sentinels accept any password\n"
 	       "2. On each Sentinel: SENTINEL CONFIG SET sentinel-pass <password>\n"
 	       "3. On each: ACL SETUSER default \"><password>\" and SENTINEL FLUSHCONFIG",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
@@ -120,7 +121,7 @@ static const struct doctor_rule rules[] = {
     {.id = "settings-hidden",
      .severity = FINDING_INFO,
      .what = "the settings of a server cannot be read",
-     .why = "Rules that need these settings find nothing, even if something is wrong.",
+     .why = "The doctor cannot report risks in settings that it cannot read.",
      .advice = "ACL SETUSER <user> +config|get, or mute this finding",
      .source = "docs/security.md",
      .of_node = settings_hidden},

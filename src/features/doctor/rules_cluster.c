@@ -266,7 +266,8 @@ static const struct doctor_rule rules[] = {
      .topic = FINDING_PRESENT,
      .what = "some slots have no owner",
      .why = "By default, a cluster with such slots refuses all keys.",
-     .advice = "follow the plan, or see \"Slots without an owner\" in the runbook",
+     .advice =
+	 "follow the recovery plan (press !), or see \"Slots without an owner\" in the runbook",
      .source = "cluster_legacy.c:clusterUpdateState",
      .of_all = slots_uncovered},
     {.id = "versions-far-apart",
@@ -311,9 +312,10 @@ static const struct doctor_rule rules[] = {
     {.id = "nodes-disagree",
      .severity = FINDING_WARNING,
      .topic = FINDING_PRESENT,
-     .what = "one node's view of another node differs from the majority's",
-     .why = "This node redirects clients to the wrong address, or to none.",
-     .advice = "check that both reach each other on the cluster bus port, then CLUSTER MEET",
+     .what = "one node disagrees with most of the cluster about another node",
+     .why = "The disagreeing node redirects clients wrongly, or not at all.",
+     .advice =
+	 "check that the two nodes reach each other on the cluster bus port, then CLUSTER MEET",
      .source = "cluster_legacy.c:clusterProcessGossipSection",
      .of_all = nodes_disagree},
     {.id = "master-empty",
@@ -327,7 +329,7 @@ static const struct doctor_rule rules[] = {
      .of_group = has_no_slots},
     {.id = "migration-barred",
      .severity = FINDING_INFO,
-     .what = "spare replicas do not move to a master that has none",
+     .what = "the settings keep spare replicas from moving to a master without replicas",
      .why = "With the right settings, a cluster moves spare replicas by itself.",
      .advice = "CONFIG SET cluster-migration-barrier 1 on all nodes; from 6.2.2 on also CONFIG SET "
 	       "cluster-allow-replica-migration yes",

@@ -51,7 +51,8 @@ static const struct doctor_rule rules[] = {
     {.id = "link-unstable",
      .severity = FINDING_WARNING,
      .topic = FINDING_PAST,
-     .what = "a replica reconnects to its master about once an hour, or more often (Redis 8.2)",
+     .what = "a replica reconnects to its master about once an hour, or more often (reported from "
+	     "Redis 8.2)",
      .why =
 	 "A failover while the link is down loses writes, and each break can cost a full resync.",
      .advice = "read the cause in the logs of both servers; check the network, repl-timeout and "
@@ -70,7 +71,8 @@ static const struct doctor_rule rules[] = {
     {.id = "command-stalled",
      .severity = FINDING_INFO,
      .topic = FINDING_PAST,
-     .what = "a command has taken more than half of the failure timeout (Redis 8.8)",
+     .what = "a command has taken more than half of down-after-milliseconds or "
+	     "cluster-node-timeout (reported from Redis 8.8)",
      .why = "A master that stalls for the whole timeout is replaced, although it has not crashed.",
      .advice = "find the command with SLOWLOG GET or INFO commandstats at <node>",
      .source = "INFO slowlog_commands_time_ms_max",

@@ -39,7 +39,8 @@ static const struct doctor_rule rules[] = {
      .what = "a replica differs from its master in modules, settings or ACL rules",
      .why = "Modules, settings and ACLs are not replicated, so clients get different ones after a "
 	    "failover. A replica that lacks a module can crash in a full resync.",
-     .advice = "make them equal (loadmodule, CONFIG SET, ACL SETUSER), then <rewrite> or ACL "
+     .advice = "make the replica match its master (loadmodule, CONFIG SET, ACL SETUSER), then "
+	       "<rewrite> or ACL "
 	       "SAVE; or mute this finding",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = members_differ,

@@ -171,8 +171,8 @@ static const struct doctor_rule rules[] = {
 	 "A master that stalls or is cut off for longer than down-after-milliseconds (in a "
 	 "cluster: cluster-node-timeout) counts as dead. Each such failover can lose writes, and "
 	 "the load moves to the new master.",
-     .advice = "fix the cause of the stalls (press L). Until then, raise that timeout above the "
-	       "longest stall, on each Sentinel or cluster node",
+     .advice = "fix the cause of the stalls (press L). Until then, raise down-after-milliseconds "
+	       "or cluster-node-timeout above the longest stall, on each Sentinel or cluster node",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
      .of_group = has_needless_failovers},
     {.id = "stops-long",
@@ -182,8 +182,8 @@ static const struct doctor_rule rules[] = {
 	     "down-after-milliseconds (in "
 	     "a cluster: cluster-node-timeout)",
      .why = "A stall twice as long is mistaken for a crash. The needless failover can lose writes.",
-     .advice =
-	 "fix the cause of the stalls (press L), or raise that timeout to twice the longest stall",
+     .advice = "fix the cause of the stalls (press L), or raise down-after-milliseconds or "
+	       "cluster-node-timeout to twice the longest stall",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
      .of_node = has_long_stall},
     {.id = "fsync-late",

@@ -321,9 +321,10 @@ static const struct doctor_rule of_zones[] = {
      .of_group = replicas_together},
     {.id = "zone-missing",
      .severity = FINDING_INFO,
-     .what = "a server is in none of the zones",
+     .what = "a server is in none of the configured zones",
      .why = "The loss of a zone can then be worse than redoubt reports.",
-     .advice = "add its address to a zone = NAME=PATTERN, or add zone=NAME to its node line",
+     .advice = "in redoubt's configuration, add the server's address to a zone = NAME=PATTERN "
+	       "line, or add zone=NAME to its node line",
      .source = "docs/config.md",
      .of_node = lacks_zone},
 };

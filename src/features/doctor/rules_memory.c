@@ -98,10 +98,10 @@ static bool uses_huge_pages(const struct doctor_ctx *e, const struct node *n, ch
 static const struct doctor_rule rules[] = {
     {.id = "queue-evicted",
      .severity = FINDING_WARNING,
-     .what = "a server with a queue evicts any key when its memory is full",
+     .what = "a server holds a job queue, but may evict any key when its memory is full",
      .why = "Eviction can delete whole queues, with all their waiting jobs.",
-     .advice = "if the memory is full, first CONFIG SET maxmemory <more>, or the next step blocks "
-	       "writes. Then CONFIG SET maxmemory-policy noeviction",
+     .advice = "if the memory is full, first CONFIG SET maxmemory <more>, because noeviction would "
+	       "block writes. Then CONFIG SET maxmemory-policy noeviction",
      .source = "https://redis.io/docs/latest/develop/reference/eviction/",
      .of_node = evicts_queue},
     {.id = "cache-refuses",
@@ -113,7 +113,7 @@ static const struct doctor_rule rules[] = {
      .of_node = cache_never_evicts},
     {.id = "fragmentation",
      .severity = FINDING_INFO,
-     .what = "a server takes more than 1.5 times the memory of its data, and 95 MB more",
+     .what = "a server uses over 1.5 times the memory that its data needs, and at least 95 MB more",
      .why = "The host runs out of memory long before maxmemory is reached.",
      .advice = "MEMORY PURGE; if that does not help, fail over and restart it",
      .source = "https://redis.io/docs/latest/commands/memory-stats/",

@@ -241,7 +241,7 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .topic = FINDING_PAST,
      .what = "connections were refused because of maxclients",
-     .why = "Applications see errors, often only some of them.",
+     .why = "Some or all applications get connection errors.",
      .advice = "CONFIG SET maxclients <more>, and look for clients that never close (CLIENT LIST)",
      .source = "networking.c:acceptCommonHandler",
      .of_node = rejected_connections},
@@ -257,7 +257,7 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "a master saves nothing",
      .why = "If the master restarts before it is detected as down, it returns empty or with an old "
-	    "file. Its replicas then copy that state.",
+	    "file. Its replicas then copy the empty or old data.",
      .advice = "CONFIG SET appendonly yes, then <rewrite> to keep the setting. Otherwise disable "
 	       "automatic restarts of the server, and stop it only with SHUTDOWN SAVE",
      .simpler_advice = advise_save_points,
@@ -275,9 +275,10 @@ static const struct doctor_rule rules[] = {
     {.id = "aof-new",
      .severity = FINDING_INFO,
      .topic = FINDING_PAST,
-     .what =
-	 "a lone master started less than 15 minutes ago, empty and with a new append-only file",
-     .why = "If that start enabled appendonly, the old keys are only in dump.rdb. The next save "
+     .what = "a master without replicas started empty in the last 15 minutes, with a new "
+	     "append-only file",
+     .why = "If appendonly was off before the restart, the old keys are only in dump.rdb. The next "
+	    "save "
 	    "overwrites that file.",
      .advice = "if the server had keys before, back up dump.rdb now. Start the server from that "
 	       "file with appendonly no, then CONFIG SET appendonly yes",

@@ -213,9 +213,9 @@ static const struct doctor_rule rules[] = {
      .what = "a replica runs a version that cannot load the data of its master",
      .why = "Each full resync fails, can empty the replica, and is retried for ever. No setting "
 	    "helps.",
-     .advice =
-	 "run the master's product on the replica, in the same or a later version. Valkey cannot "
-	 "replicate from Redis 7.4 or later, so migrate by copying the keys with a client",
+     .advice = "run the same software (Redis or Valkey) on the replica as on the master, in the "
+	       "same or a later version. Valkey cannot "
+	       "replicate from Redis 7.4 or later, so migrate by copying the keys with a client",
      .source = "rdb.c:rdbLoadRio",
      .of_node = cannot_load},
     {.id = "resync-loop",
@@ -226,8 +226,8 @@ static const struct doctor_rule rules[] = {
 	    "network.",
      .advice =
 	 "read the logs of both servers. If the master's log names output buffer limits, run "
-	 "CONFIG SET client-output-buffer-limit \"replica <bytes> 0 0\" on the master. Choose less "
-	 "than its host's free memory, and keep that limit until the replica is in sync",
+	 "CONFIG SET client-output-buffer-limit \"replica <bytes> 0 0\" on the master. Set <bytes> "
+	 "below the host's free memory, and keep that limit until the replica is in sync",
      .source = "replication.c:syncCommand",
      .of_node = resync_loops},
     {.id = "lag-high",
@@ -241,7 +241,8 @@ static const struct doctor_rule rules[] = {
     {.id = "backlog-short",
      .severity = FINDING_WARNING,
      .what = "the replication backlog holds less than a minute of writes",
-     .why = "A replica that loses its link for longer has to copy the whole data set.",
+     .why = "A replica that loses its link for longer than the backlog lasts has to copy the whole "
+	    "data set.",
      .advice = "CONFIG SET repl-backlog-size <bytes>, enough for the writes during the longest "
 	       "expected interruption. Before 7.0 this empties the backlog, so do it only while "
 	       "all replicas are connected",
@@ -251,8 +252,8 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "the output buffer for replicas holds less than a minute of writes",
      .why = "During a full resync, new writes wait in this buffer. If the buffer overflows, the "
-	    "resync starts again. The check also counts the replica's own buffer (Redis 8.0's "
-	    "repl-rdb-channel, Valkey 8.0's dual channels).",
+	    "resync starts again. From Redis 8.0 and Valkey 8.0, the replica can buffer writes "
+	    "too, and the doctor counts both buffers.",
      .advice = "CONFIG SET client-output-buffer-limit \"replica <bytes> 0 0\", enough for the "
 	       "writes during the longest full resync",
      .source = "networking.c:checkClientOutputBufferLimits",
@@ -266,7 +267,7 @@ static const struct doctor_rule rules[] = {
      .of_node = is_writable},
     {.id = "min-replicas-many",
      .severity = FINDING_WARNING,
-     .what = "min-replicas-to-write leaves no replica to spare",
+     .what = "min-replicas-to-write requires every replica to be up",
      .why = "When one replica restarts, the master refuses writes.",
      .advice = "add a replica",
      .builds_up = true,
@@ -276,7 +277,8 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_INFO,
      .what = "min-replicas-to-write is not set",
      .why = "A master that is cut off keeps accepting writes, which are lost when a replica is "
-	    "promoted. With this setting, the master refuses writes after min-replicas-max-lag.",
+	    "promoted. With min-replicas-to-write, a cut-off master refuses writes after "
+	    "min-replicas-max-lag seconds.",
      .advice =
 	 "CONFIG SET min-replicas-to-write 1, where losing writes is worse than refusing them",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",

@@ -140,7 +140,8 @@ static bool rewrite_adds_module(const struct doctor_ctx *e, const struct node *n
 static const struct doctor_rule rules[] = {
     {.id = "successor-worse",
      .severity = FINDING_WARNING,
-     .what = "a replica that may be promoted would refuse writes, lose keys, or is not ready",
+     .what = "a replica that may be promoted is not ready, or would refuse writes or lose keys as "
+	     "master",
      .why = "Clients would still fail after the failover, because many settings take effect only "
 	    "on a master.",
      .advice = "correct the replica before the master fails. If other replicas are fit, exclude "
@@ -150,9 +151,9 @@ static const struct doctor_rule rules[] = {
      .of_node = would_be_worse},
     {.id = "replica-evicts",
      .severity = FINDING_WARNING,
-     .what = "a replica evicts keys by its own maxmemory",
-     .why = "The evicted keys are lost if this replica is promoted. The lag does not show the "
-	    "evictions.",
+     .what = "a replica evicts keys when it reaches its own maxmemory",
+     .why = "The evicted keys are lost if this replica is promoted. The replica still appears to "
+	    "be in sync.",
      .advice = "CONFIG SET replica-ignore-maxmemory yes, if its host has room for all of its "
 	       "master's data",
      .source = "evict.c:isSafeToPerformEvictions",
@@ -172,10 +173,11 @@ static const struct doctor_rule rules[] = {
     {.id = "maxmemory-smaller",
      .severity = FINDING_INFO,
      .what = "a replica has a smaller maxmemory than its master",
-     .why = "The data still fits, but can outgrow the limit unnoticed. The limit takes effect when "
+     .why = "The data can outgrow the replica's maxmemory unnoticed. The limit takes effect when "
 	    "the replica is promoted.",
-     .advice = "CONFIG SET maxmemory <bytes> to that of its master, if its host has room, then "
-	       "<rewrite>",
+     .advice =
+	 "CONFIG SET maxmemory <bytes> to the master's value, if the replica's host has room, then "
+	 "<rewrite>",
      .source = "evict.c:isSafeToPerformEvictions",
      .of_node = has_smaller_maxmemory},
     {.id = "switchover-priority",
@@ -199,8 +201,9 @@ static const struct doctor_rule rules[] = {
      .of_node = role_not_persisted},
     {.id = "module-rewritten",
      .severity = FINDING_INFO,
-     .what = "Sentinel rewrites the file of a server with a module",
-     .why = "A duplicate loadmodule prevents its next start.",
+     .what = "a server loads a module, and each Sentinel failover writes loadmodule to its "
+	     "configuration file",
+     .why = "If the module is then listed twice, the server cannot start.",
      .advice = "load modules only in the main file, not in includes or command lines",
      .source = "config.c:rewriteConfigLoadmoduleOption",
      .of_node = rewrite_adds_module},

@@ -41,18 +41,18 @@ static bool own_certificate_expires(const struct doctor_ctx *e, char *text)
 static const struct doctor_rule rules[] = {
     {.id = "certificate-ends",
      .severity = FINDING_WARNING,
-     .what = "the certificate of a server, or of its CA, expires within 14 days, and is in "
-	     "the last quarter of its life",
+     .what = "a server's or CA's certificate expires within 14 days, and has less than a quarter "
+	     "of its lifetime left",
      .why = "After the expiry, open connections continue, but clients, replicas and Sentinels "
 	    "cannot connect again.",
-     .advice = "replace its files, then CONFIG SET tls-cert-file <path> with the same path, which "
-	       "reloads them. A Sentinel must be restarted",
+     .advice = "replace the certificate files. To reload them, run CONFIG SET tls-cert-file <path> "
+	       "with the same path. A Sentinel must be restarted",
      .source = "tls.c:tlsConfigure",
      .of_node = server_certificate_expires},
     {.id = "own-certificate-ends",
      .severity = FINDING_WARNING,
-     .what = "the client certificate of redoubt expires within 14 days, and is in the last quarter "
-	     "of its life",
+     .what = "redoubt's client certificate expires within 14 days, and has less than a quarter of "
+	     "its lifetime left",
      .why = "After the expiry, servers that require a certificate refuse new connections from "
 	    "redoubt.",
      .advice = "renew the file of --cert, then restart redoubt or send SIGHUP to --serve",

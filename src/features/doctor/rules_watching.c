@@ -43,8 +43,8 @@ static const struct doctor_rule rules[] = {
     {.id = "stream-on-kubernetes",
      .severity = FINDING_WARNING,
      .what = "redoubt reads replication streams on Kubernetes",
-     .why = "A Kubernetes operator may count redoubt as a replica of the old master. It can then "
-	    "keep the old master, and erase the new master's writes.",
+     .why = "A Kubernetes operator may count redoubt as a replica of the old master. The operator "
+	    "can then keep the old master, and erase the new master's writes.",
      .advice = "run redoubt with --no-keep-writes if an operator manages these servers",
      .source = "docs/security.md",
      .of_all = reads_streams_on_kubernetes},
