@@ -275,7 +275,7 @@ static const struct doctor_rule rules[] = {
      .what = "a cluster has nodes from before 7.0, and nodes of 7.2 or later",
      .why = "Older nodes can drop the extended cluster bus messages of newer nodes. Each side then "
 	    "marks the other as failed.",
-     .advice = "run Redis 7.0 on the newer nodes. Upgrade all other nodes to 7.0 before you "
+     .advice = "downgrade the newer nodes to Redis 7.0. Upgrade the older nodes to 7.0 before you "
 	       "install a later version",
      .source = "cluster_legacy.c:clusterProcessPacket",
      .of_all = versions_incompatible},
@@ -285,15 +285,15 @@ static const struct doctor_rule rules[] = {
      .what = "a master has no replica",
      .why = "If this master dies, its keys are gone. By default, the whole cluster then refuses "
 	    "all keys.",
-     .advice =
-	 "move a spare replica there (:replicate), or attach a new server (:replicate ADDRESS)",
+     .advice = "type :replicate to give this master a spare replica, or :replicate ADDRESS to "
+	       "attach a new server",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
      .of_group = lacks_replica},
     {.id = "slots-on-one",
      .severity = FINDING_WARNING,
      .what = "one master has 90 % of the slots or more",
-     .why = "That master handles nearly all load. Only masters with slots vote, so automatic "
-	    "failover needs at least three.",
+     .why = "That master handles nearly all load. Automatic failover needs at least three masters "
+	    "with slots.",
      .advice = "with three masters or more, <cli> --cluster rebalance <node> "
 	       "--cluster-use-empty-masters",
      .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",
@@ -305,8 +305,8 @@ static const struct doctor_rule rules[] = {
      .why =
 	 "An interrupted reshard leaves the slot open: some of its keys are on one node, some on "
 	 "the other.",
-     .advice = "start masters that are down first, or their keys can be lost; then see "
-	       "\"A stalled migration\" in the runbook",
+     .advice = "first start any masters that are down, or their keys can be lost; then see \"A "
+	       "stalled migration\" in the runbook",
      .source = "cluster.c:getNodeByQuery",
      .of_node = slot_open_too_long},
     {.id = "nodes-disagree",
@@ -349,7 +349,8 @@ static const struct doctor_rule rules[] = {
      .what = "one master has more than three times the keys or the commands of the others",
      .why = "This master fills up or slows down first. Large keys, busy keys or hash tags can be "
 	    "the reason.",
-     .advice = "<cli> --cluster reshard <node>, after checking its keys with <cli> --bigkeys",
+     .advice =
+	 "check this master's keys with <cli> --bigkeys, then run <cli> --cluster reshard <node>",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
      .of_all = load_uneven},
     {.id = "slots-uneven",

@@ -51,8 +51,8 @@ static const struct doctor_rule rules[] = {
     {.id = "link-unstable",
      .severity = FINDING_WARNING,
      .topic = FINDING_PAST,
-     .what = "a replica reconnects to its master about once an hour, or more often (reported from "
-	     "Redis 8.2)",
+     .what = "a replica reconnects to its master about once an hour, or more often (check needs "
+	     "Redis 8.2+)",
      .why =
 	 "A failover while the link is down loses writes, and each break can cost a full resync.",
      .advice = "read the cause in the logs of both servers; check the network, repl-timeout and "
@@ -63,8 +63,8 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_INFO,
      .topic = FINDING_PAST,
      .what = "a Sentinel has been in TILT mode",
-     .why = "The Sentinel stalled for 2 s, or its clock jumped. Each time, it cannot fail over for "
-	    "30 s.",
+     .why = "The Sentinel stalled for 2 s, or its clock jumped. TILT mode blocks this Sentinel's "
+	    "failovers for 30 s.",
      .advice = "look for +tilt in its log; check its CPU limit, disk, DNS and clock",
      .source = "INFO sentinel_total_tilt",
      .of_node = tilted},
@@ -72,7 +72,7 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_INFO,
      .topic = FINDING_PAST,
      .what = "a command has taken more than half of down-after-milliseconds or "
-	     "cluster-node-timeout (reported from Redis 8.8)",
+	     "cluster-node-timeout (check needs Redis 8.8+)",
      .why = "A master that stalls for the whole timeout is replaced, although it has not crashed.",
      .advice = "find the command with SLOWLOG GET or INFO commandstats at <node>",
      .source = "INFO slowlog_commands_time_ms_max",

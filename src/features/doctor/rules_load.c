@@ -167,12 +167,12 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .topic = FINDING_PAST,
      .what = "masters that had not crashed were replaced twice or more within minutes",
-     .why =
-	 "A master that stalls or is cut off for longer than down-after-milliseconds (in a "
-	 "cluster: cluster-node-timeout) counts as dead. Each such failover can lose writes, and "
-	 "the load moves to the new master.",
-     .advice = "fix the cause of the stalls (press L). Until then, raise down-after-milliseconds "
-	       "or cluster-node-timeout above the longest stall, on each Sentinel or cluster node",
+     .why = "A master that stalls or is cut off for longer than down-after-milliseconds (in a "
+	    "cluster: cluster-node-timeout) counts as dead. Each such failover can lose writes, "
+	    "and does not cure an overload.",
+     .advice = "press L to find what causes the stalls. Until that is fixed, raise "
+	       "down-after-milliseconds or cluster-node-timeout above the longest stall, on each "
+	       "Sentinel or cluster node",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
      .of_group = has_needless_failovers},
     {.id = "stops-long",
@@ -182,7 +182,7 @@ static const struct doctor_rule rules[] = {
 	     "down-after-milliseconds (in "
 	     "a cluster: cluster-node-timeout)",
      .why = "A stall twice as long is mistaken for a crash. The needless failover can lose writes.",
-     .advice = "fix the cause of the stalls (press L), or raise down-after-milliseconds or "
+     .advice = "press L to find the stalls' cause and fix it, or raise down-after-milliseconds or "
 	       "cluster-node-timeout to twice the longest stall",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
      .of_node = has_long_stall},
@@ -206,8 +206,8 @@ static const struct doctor_rule rules[] = {
     {.id = "latency-monitor-off",
      .severity = FINDING_INFO,
      .what = "a master had an unexplained stall, and its latency-monitor-threshold is 0",
-     .why = "Stalls caused by the disk, expiry or eviction are not in the slow log. With the "
-	    "monitor on, LATENCY LATEST names them afterwards.",
+     .why = "Stalls caused by the disk, expiry or eviction are not in the slow log. With a "
+	    "threshold set, LATENCY LATEST shows their cause.",
      .advice = "CONFIG SET latency-monitor-threshold 100 on each data node",
      .source = "latency.h:latencyAddSampleIfNeeded",
      .of_group = latency_monitor_off},

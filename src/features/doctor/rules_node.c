@@ -249,7 +249,7 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .topic = FINDING_PRESENT,
      .what = "more than 90 % of maxclients are connected",
-     .why = "Further clients are refused, and so are Sentinels and replicas.",
+     .why = "At maxclients, the server refuses new clients, Sentinels and replicas.",
      .advice = "CONFIG SET maxclients <more>, and look for clients that never close (CLIENT LIST)",
      .source = "networking.c:acceptCommonHandler",
      .of_node = near_maxclients},
@@ -258,8 +258,8 @@ static const struct doctor_rule rules[] = {
      .what = "a master saves nothing",
      .why = "If the master restarts before it is detected as down, it returns empty or with an old "
 	    "file. Its replicas then copy the empty or old data.",
-     .advice = "CONFIG SET appendonly yes, then <rewrite> to keep the setting. Otherwise disable "
-	       "automatic restarts of the server, and stop it only with SHUTDOWN SAVE",
+     .advice = "CONFIG SET appendonly yes, then <rewrite> to keep the setting. Without AOF, "
+	       "disable automatic restarts of the server, and stop it only with SHUTDOWN SAVE",
      .simpler_advice = advise_save_points,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = saves_nothing},
@@ -267,9 +267,9 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "a server was started from a backup with preload-file",
      .why = "Each start with that setting loads the backup again, and discards the append-only "
-	    "file. A master's replicas then copy the backup.",
+	    "file. If the server is a master, its replicas revert to the backup too.",
      .advice = "remove preload-file from its configuration file and command line; this finding "
-	       "stays until its next restart",
+	       "stays until the server restarts",
      .source = "server.c:loadDataFromDisk",
      .of_node = preloads_backup},
     {.id = "aof-new",

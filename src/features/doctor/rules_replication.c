@@ -235,7 +235,8 @@ static const struct doctor_rule rules[] = {
      .topic = FINDING_PRESENT,
      .what = "a replica lags by more than 9.5 MB or 10 s",
      .why = "If this replica is promoted now, the writes that it lacks are lost.",
-     .advice = "look for slow commands (SLOWLOG GET 10), a full network or a busy disk on its host",
+     .advice = "look for slow commands (SLOWLOG GET 10), a saturated network or a busy disk on the "
+	       "replica's host",
      .source = "replication.c:replicationCron",
      .of_node = lag_high},
     {.id = "backlog-short",
@@ -279,8 +280,7 @@ static const struct doctor_rule rules[] = {
      .why = "A master that is cut off keeps accepting writes, which are lost when a replica is "
 	    "promoted. With min-replicas-to-write, a cut-off master refuses writes after "
 	    "min-replicas-max-lag seconds.",
-     .advice =
-	 "CONFIG SET min-replicas-to-write 1, where losing writes is worse than refusing them",
+     .advice = "CONFIG SET min-replicas-to-write 1, if losing writes is worse than refusing them",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = min_replicas_unset},
 };

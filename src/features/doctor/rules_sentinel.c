@@ -252,7 +252,7 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_CRITICAL,
      .what = "the master has no replica, or none that can be promoted",
      .why = "If the master fails, no server replaces it.",
-     .advice = "add a replica, or see Quorum (6) for why the existing ones cannot be promoted",
+     .advice = "add a replica, or press 6 to see why the existing ones cannot be promoted",
      .builds_up = true,
      .source = "sentinel.c:sentinelSelectSlave",
      .of_group = has_no_candidate},
@@ -263,7 +263,7 @@ static const struct doctor_rule rules[] = {
 	    "redoubt cannot see whether they know it.",
      .advice =
 	 "SENTINEL SET <name> rename-command CONFIG <new-name> on each Sentinel; if that is done, "
-	 "mute this finding. Better: leave CONFIG alone, and forbid it to applications by ACL",
+	 "mute this finding. Better: restore CONFIG, and deny it to applications with an ACL",
      .source = "sentinel.c:sentinelSendSlaveOf",
      .of_node = lacks_config},
     {.id = "sentinels-few",
@@ -286,7 +286,7 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "Sentinels disagree on the master or have different settings",
      .why = "The result of a failover depends on which Sentinel leads it.",
-     .advice = "compare them in Quorum (6), then SENTINEL SET the same values on each",
+     .advice = "press 6 to compare the Sentinels, then SENTINEL SET the same values on each",
      .source = "sentinel.c:sentinelSetCommand",
      .of_group = settings_differ},
     {.id = "down-after-long",
@@ -315,9 +315,10 @@ static const struct doctor_rule rules[] = {
     {.id = "entry-no-name",
      .severity = FINDING_WARNING,
      .what = "a Sentinel lists a replica whose host name it cannot resolve",
-     .why = "The Sentinel can neither promote nor demote that server. A stopped container loses "
-	    "its DNS name.",
-     .advice = "start the server or restore its name; if it was removed, type :reset",
+     .why = "The Sentinel can neither promote nor demote that server. The server may be in a "
+	    "stopped container.",
+     .advice =
+	 "start the server or restore its name; if the server was removed, type :reset in redoubt",
      .source = "sentinel.c:createSentinelAddr",
      .of_group = entry_has_no_name},
     {.id = "entry-no-port",
@@ -325,22 +326,22 @@ static const struct doctor_rule rules[] = {
      .what = "a Sentinel lists a replica with port 0",
      .why = "Backup tools such as redis-cli --rdb leave this entry. The entry is never promoted, "
 	    "but counts as a replica in num-slaves.",
-     .advice = "type :reset to remove it; take backups from a replica",
+     .advice = "type :reset in redoubt to remove the entry; take backups from a replica",
      .source = "sentinel.c:sentinelRefreshInstanceInfo",
      .of_group = entry_has_no_port},
     {.id = "failover-timeout",
      .severity = FINDING_INFO,
      .what = "failover-timeout is below down-after-milliseconds, or above 10 min",
-     .why = "A short timeout aborts a failover before it ends. A long timeout delays the retry, "
-	    "which waits for twice the timeout.",
+     .why = "A short timeout aborts a failover before it ends. A long timeout delays retries, "
+	    "because Sentinels wait twice the timeout.",
      .advice = "SENTINEL SET <name> failover-timeout 60000 on each Sentinel",
      .source = "sentinel.c:sentinelStartFailoverIfNeeded",
      .of_group = failover_timeout_unusual},
     {.id = "quorum-no-majority",
      .severity = FINDING_INFO,
-     .what = "the quorum is not a majority of the Sentinels",
+     .what = "the quorum is below or above a simple majority of the Sentinels",
      .why = "With a low quorum, a few Sentinels on a bad network can report a healthy master down. "
-	    "With a high quorum, the failover needs more than a majority to be up.",
+	    "With a high quorum, a failover needs more running Sentinels than a majority.",
      .advice = "SENTINEL SET <name> quorum <majority> on each Sentinel",
      .builds_up = true,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",

@@ -142,8 +142,8 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "a replica that may be promoted is not ready, or would refuse writes or lose keys as "
 	     "master",
-     .why = "Clients would still fail after the failover, because many settings take effect only "
-	    "on a master.",
+     .why = "Clients could get errors once this replica is promoted. Many settings take effect "
+	    "only on a master.",
      .advice = "correct the replica before the master fails. If other replicas are fit, exclude "
 	       "this one with CONFIG SET replica-priority 0. In a cluster, use CONFIG SET "
 	       "cluster-replica-no-failover yes",
@@ -164,8 +164,8 @@ static const struct doctor_rule rules[] = {
      .why = "If the server was started as a replica, a restart makes it a replica again. It then "
 	    "copies its old master's data, and all writes since the failover are lost.",
      .advice = "before any restart, remove replicaof from this server's command line or file. "
-	       "Point the other servers' replicaof at this server. If it has a configuration file, "
-	       "make the file and its directory writable, then <rewrite>",
+	       "Point the other servers' replicaof at this server. If this server has a "
+	       "configuration file, make the file and its directory writable, then <rewrite>",
      .managed_advice = "before any restart, remove replicaof from its managed configuration, and "
 		       "name it as master in those of the others",
      .source = "config.c:configRewriteCommand",
@@ -184,8 +184,8 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_INFO,
      .what = "one replica has replica-priority 1, which an interrupted switchover can leave behind",
      .why = "The Sentinels promote this replica even if another one has more data.",
-     .advice = "type :repair on the host that ran the switchover, or :set replica-priority to its "
-	       "former value. If the value is deliberate, mute this finding",
+     .advice = "type :repair in redoubt on the host that ran the switchover, or restore the old "
+	       "value with :set replica-priority. If the value is deliberate, mute this finding",
      .source = "sentinel.c:compareSlavesForPromotion",
      .of_node = has_switchover_priority},
     {.id = "role-not-kept",
@@ -204,7 +204,8 @@ static const struct doctor_rule rules[] = {
      .what = "a server loads a module, and each Sentinel failover writes loadmodule to its "
 	     "configuration file",
      .why = "If the module is then listed twice, the server cannot start.",
-     .advice = "load modules only in the main file, not in includes or command lines",
+     .advice =
+	 "keep loadmodule only in the main configuration file, not in includes or the command line",
      .source = "config.c:rewriteConfigLoadmoduleOption",
      .of_node = rewrite_adds_module},
 };

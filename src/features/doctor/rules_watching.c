@@ -42,9 +42,9 @@ static bool reads_streams_on_kubernetes(const struct doctor_ctx *e, char *text)
 static const struct doctor_rule rules[] = {
     {.id = "stream-on-kubernetes",
      .severity = FINDING_WARNING,
-     .what = "redoubt reads replication streams on Kubernetes",
+     .what = "redoubt connects to masters on Kubernetes like a replica, to copy writes",
      .why = "A Kubernetes operator may count redoubt as a replica of the old master. The operator "
-	    "can then keep the old master, and erase the new master's writes.",
+	    "can then choose the old master, which erases the new master's writes.",
      .advice = "run redoubt with --no-keep-writes if an operator manages these servers",
      .source = "docs/security.md",
      .of_all = reads_streams_on_kubernetes},
