@@ -638,7 +638,7 @@ static void check_moves(const struct options *o, struct buf *err)
 {
 	bool moves = o->mode == RUN_SWITCHOVER || o->mode == RUN_REPAIR || o->mode == RUN_DRAIN || o->give_back != NULL;
 	if (o->yes && !moves)
-		buf_addstr(err, "--yes: requires --switchover, --drain or --give-back");
+		buf_addstr(err, "--yes: requires --switchover, --repair, --drain or --give-back");
 	else if (o->may_lose_writes && (o->mode != RUN_SWITCHOVER || !o->yes))
 		buf_addstr(err, "--may-lose-writes: requires --switchover and --yes");
 	else if ((o->dry_run || o->save) && o->give_back == NULL)

@@ -52,7 +52,7 @@ static void switchover_and_drain_options_are_validated(void **state)
 	(void)state;
 	PARSES("--switchover mymaster h:1", NULL);
 	PARSES("--yes --to=h:2 --format json --switchover=mymaster --may-lose-writes", NULL);
-	PARSES("--yes h:1", "--yes: requires --switchover, --drain or --give-back");
+	PARSES("--yes h:1", "--yes: requires --switchover, --repair, --drain or --give-back");
 	PARSES("--once --to h:2",
 	       "--to: requires --switchover, --roll, --ok-to-stop or --wait-ready");
 	PARSES("--drain h --yes h:1", NULL);
@@ -85,7 +85,7 @@ static void lost_writes_options_are_validated(void **state)
 	(void)state;
 	PARSES("--give-back mymaster --yes h:1", NULL);
 	PARSES("--lost-writes --format json", NULL);
-	PARSES("--lost-writes --yes", "--yes: requires --switchover, --drain or --give-back");
+	PARSES("--lost-writes --yes", "--yes: requires --switchover, --repair, --drain or --give-back");
 	PARSES("--lost-writes --give-back a", "--give-back: cannot be used with --lost-writes");
 	PARSES("--give-back a --replay f",
 	       "--give-back: cannot be used with --replay, nothing is sent");
