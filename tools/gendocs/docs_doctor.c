@@ -12,7 +12,7 @@ static const char intro[] =
     "The doctor reports **findings**: risks that have done no harm yet. Press `8` to see them.\n"
     "`--once` and its JSON list them too. Findings never change the health or the exit status.\n\n"
     "Some checks need the permission for [`CONFIG GET`](security.md#settings-of-the-servers).\n"
-    "To hide a finding, add its heading on this page to [`mute-findings`](config.md#ui):\n\n"
+    "To hide a finding, add its id (its heading below) to [`mute-findings`](config.md#ui):\n\n"
     "```ini\n[ui]\nmute-findings = one-host, memory-unlimited\n```\n";
 
 /* A source in the code of Redis is for developers, so only the screen shows it. */
