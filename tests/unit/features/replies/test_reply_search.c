@@ -164,7 +164,8 @@ static void agrees_with_the_replay_in_every_format(void **state)
 	static const char *const by_format[] = {
 	    "tests/golden/after.rec",    "tests/golden/heat.rec",    "tests/golden/kept.rec",
 	    "tests/golden/endpoint.rec", "docs/partition.rec",       "docs/plan.rec",
-	    "docs/failover.rec",         "tests/golden/limited.rec", "docs/dashboard.rec"};
+	    "docs/failover.rec",         "tests/golden/limited.rec", "tests/golden/stray.rec",
+	    "docs/dashboard.rec"};
 	const char *top = getenv("REDOUBT_SRCDIR");
 	char path[4096];
 
