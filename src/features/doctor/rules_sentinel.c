@@ -326,7 +326,8 @@ static const struct doctor_rule rules[] = {
      .what = "a Sentinel lists a replica with port 0",
      .why = "Backup tools such as redis-cli --rdb leave this entry. The entry is never promoted, "
 	    "but counts as a replica in num-slaves.",
-     .advice = "type :reset in redoubt to remove the entry; take backups from a replica",
+     .advice = "type :reset in redoubt to remove the entry. To avoid new entries, run backup tools "
+	       "against a replica",
      .source = "sentinel.c:sentinelRefreshInstanceInfo",
      .of_group = entry_has_no_port},
     {.id = "failover-timeout",
