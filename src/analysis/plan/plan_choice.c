@@ -24,6 +24,15 @@
 /* A replica that was detached earlier than this before a restart has another purpose. */
 #define DETACHED_BEFORE_MS 600000
 
+bool may_have_exited(const struct model *m, const struct node *n)
+{
+	const struct root_cause *cause = root_cause_of_node(m, n);
+
+	if (node_connect_fails(n) && n->link.cause == LINK_CAUSE_WANTS_TLS)
+		return true;
+	return node_has_vanished(n) && cause && cause->kind == ROOT_PROCESS_HUNG;
+}
+
 static enum standing unresponsive_standing(const struct model *m, const struct node *n)
 {
 	const struct root_cause *cause = root_cause_of_node(m, n);
@@ -36,6 +45,9 @@ static enum standing unresponsive_standing(const struct model *m, const struct n
 		return n->said_down || model_now_ms(m) - n->link.lost_ms >= RECONNECTS_WITHIN_MS
 			   ? STANDING_SILENT
 			   : STANDING_OPAQUE;
+	/* A hung process leaves its connections open. */
+	if (may_have_exited(m, n))
+		return STANDING_SILENT;
 	return (cause ? cause->kind == ROOT_PROCESS_HUNG : node_hangs(n)) ? STANDING_HUNG
 									  : STANDING_SILENT;
 }

@@ -255,13 +255,13 @@ static void plan_return(struct chain c, const struct node *n)
 	const struct draft *backup =
 	    needs_backup_to_return(&c, n) ? add_backup(&c, n, c.future) : NULL;
 	bool is_stopped = standing == STANDING_STOPPED || (backup && standing == STANDING_OFF);
-	struct draft *step =
-	    is_stopped ? add_start(&c, n, c.future)
-		       : chain_add(&c,
-				   standing == STANDING_HUNG                 ? STEP_RESUME
-				   : n->is_hidden && node_is_out_of_reach(n) ? STEP_CHECK_HIDDEN
-									     : STEP_RECONNECT,
-				   n, NULL);
+	bool is_unclear = (n->is_hidden && node_is_out_of_reach(n)) || may_have_exited(c.p->m, n);
+	struct draft *step = is_stopped ? add_start(&c, n, c.future)
+					: chain_add(&c,
+						    standing == STANDING_HUNG ? STEP_RESUME
+						    : is_unclear              ? STEP_CHECK_HIDDEN
+									      : STEP_RECONNECT,
+						    n, NULL);
 
 	if (!backup) {
 		state_loss(&c, step, n, c.future);

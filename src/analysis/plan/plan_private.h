@@ -180,6 +180,8 @@ void plan_follow_ups(struct planner *p);
 
 /* --- plan_choice.c --- */
 enum standing standing_of(const struct model *m, const struct node *n);
+/* True if n's connection was closed and new ones fail without a refusal, as behind a forwarder. */
+bool may_have_exited(const struct model *m, const struct node *n);
 /* True if n is hung or silent, so that its memory may be intact. */
 bool may_resume(const struct model *m, const struct node *n);
 /* Compares the copies on two servers, like copy_rank. */

@@ -407,6 +407,38 @@ static void one_idle_client_does_not_prolong_recovering_state(void **state)
 	}
 }
 
+static void check_crash_behind_forwarder(enum link_cause cause)
+{
+	struct fixture s = with_clients(4);
+	struct link_facts closed = {.state = LINK_FAILED, .cause = cause};
+	struct sentinel_instance old = good(21001);
+	struct observation o;
+
+	s.extra_info = "# Keyspace\r\n";
+	run_seconds(&s, 1);
+	fail_over(&s, false, 2);
+	o = observe(&s.w, ASK_LINK, id_at(&s.w, 21001));
+	o.u.link = &closed;
+	o.text = "connection closed by the server before any reply";
+	apply(&s.w, &o);
+	run_seconds(&s, 20);
+	old.flags |= SFLAG_S_DOWN;
+	old.last_ping_reply_ms = old.last_ok_ping_reply_ms = 27000;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&s.w, port, old, good(21003));
+	run_seconds(&s, 1);
+	assert_string_equal(line_of(&s.w).todo, "start or reconnect 21001");
+	world_end(&s.w);
+}
+
+static void server_behind_closing_forwarder_is_not_called_hung(void **state)
+{
+	(void)state;
+	check_crash_behind_forwarder(LINK_CAUSE_OTHER);
+	/* The cause on a connection that has never been up. */
+	check_crash_behind_forwarder(LINK_CAUSE_WANTS_TLS);
+}
+
 static void hung_old_master_prolongs_recovering_state(void **state)
 {
 	struct fixture s = with_clients(4);
@@ -763,6 +795,7 @@ int main(void)
 	    cmocka_unit_test(high_error_rate_is_reported_without_outage),
 	    cmocka_unit_test(missing_database_and_user_on_new_master_are_detected),
 	    cmocka_unit_test(one_idle_client_does_not_prolong_recovering_state),
+	    cmocka_unit_test(server_behind_closing_forwarder_is_not_called_hung),
 	    cmocka_unit_test(hung_old_master_prolongs_recovering_state),
 	    cmocka_unit_test(hung_sentinel_leaves_client_recovery_in_doubt),
 	    cmocka_unit_test(dead_replica_with_writers_leaves_client_access_in_doubt),
