@@ -510,9 +510,16 @@ static bool buffers_exceed_bytes(const struct node *n)
 		   n->clients->unread.memory_before_bytes + f->client_buffers_bytes / 2;
 }
 
+/* mem_clients_normal includes the stream that a replica has received, but not yet applied. */
+static bool lag_explains_buffers(const struct node *n)
+{
+	return n->info.master_link_up == 1 && n->lag_meter.known &&
+	       n->lag_meter.bytes >= n->info.client_buffers_bytes / 2;
+}
+
 static bool has_unread(const struct node *n)
 {
-	return exceeds_usual(&n->info) &&
+	return exceeds_usual(&n->info) && !lag_explains_buffers(n) &&
 	       (buffers_exceed_percent(&n->info) || buffers_exceed_bytes(n));
 }
 

@@ -161,6 +161,32 @@ static void large_client_buffers_are_reported(void **state)
 	world_end(&w);
 }
 
+/* The replica's client buffers hold 54 MB. */
+static int buffers_percent_at_lag(int lag_bytes)
+{
+	struct world w = listed_world();
+	char lines[200];
+	int percent;
+
+	tick(&w, 1000);
+	replica_info_with(&w, "maxmemory:60000000\r\nmem_clients_normal:54000000\r\n");
+	snprintf(lines, sizeof(lines),
+		 "master_repl_offset:%d\r\nconnected_slaves:1\r\n"
+		 "slave0:ip=127.0.0.1,port=21002,state=online,offset=5000,lag=0\r\n",
+		 5000 + lag_bytes);
+	master_info_with(&w, lines);
+	percent = node_buffers_percent(model_node(w.m, id_at(&w, 21002)));
+	world_end(&w);
+	return percent;
+}
+
+static void unapplied_stream_is_not_blamed_on_clients(void **state)
+{
+	(void)state;
+	assert_int_equal(buffers_percent_at_lag(50000000), 0);
+	assert_int_equal(buffers_percent_at_lag(1000000), 90);
+}
+
 static void keys_evicted_by_replica_are_reported(void **state)
 {
 	struct world w = listed_world();
@@ -505,6 +531,7 @@ int main(void)
 	    cmocka_unit_test(narrow_status_line_keeps_no_failover_warning),
 	    cmocka_unit_test(failover_retry_is_not_announced_without_replica),
 	    cmocka_unit_test(large_client_buffers_are_reported),
+	    cmocka_unit_test(unapplied_stream_is_not_blamed_on_clients),
 	    cmocka_unit_test(keys_evicted_by_replica_are_reported),
 	    cmocka_unit_test(restarts_are_counted),
 	    cmocka_unit_test(restarts_have_their_likely_cause),
