@@ -114,6 +114,8 @@ static struct failover_record *obtain(struct model *m, struct group *g, struct n
 	const struct cluster *c = deployment_get(m, g->deployment_id)->cluster;
 	/* Only its peers report on a hidden master, and they may have been cut off with it. */
 	was_apart |= c != NULL && old->is_hidden;
+	/* A master that has restarted during this outage was probably replaced while it was down. */
+	was_apart |= c != NULL && g->writes.since_ms != 0 && node_may_have_started_since(old, g->writes.since_ms);
 	/* Their unanswered pings show it sooner. An old report counts only with a longer wait. */
 	for (size_t i = 0; c != NULL && i < c->report_count; i++) {
 		const struct bus_ping *ping = bus_report_ping(&c->reports[i], old->id);

@@ -111,6 +111,31 @@ static void replacement_of_a_hidden_master_has_no_known_cause(void **state)
 	world_end(&w);
 }
 
+/* redoubt reaches only the old master, which learns of its successor after its restart. */
+static void replacement_of_a_restarted_master_is_not_manual(void **state)
+{
+	struct world w = world_new();
+	(void)state;
+	target(&w, 7001);
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	cluster_nodes(&w, 7001, BEFORE(""));
+	for (int port = 7002; port <= 7006; port++)
+		link_state(&w, id_at(&w, port), LINK_FAILED, "no connection");
+	tick(&w, 9000);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	cluster_nodes(&w, 7001, BEFORE(""));
+	link_lost(&w, 7001);
+	for (int second = 0; second < 40; second++)
+		tick(&w, 1000);
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 8001, 0, "uptime_in_seconds:1\r\n");
+	cluster_nodes(&w, 7001, AFTER(""));
+	assert_int_equal(records(&w), 1);
+	assert_int_equal(record(&w, 0)->cause, CAUSE_UNKNOWN);
+	world_end(&w);
+}
+
 #define SWAPPED                                                                                    \
 	LINE_SLAVE(CID1, 7001, "", "", CID4, 7) LINE_MASTER(CID4, 7004, "", "", 7, " 0-5460") REST
 
@@ -413,6 +438,7 @@ int main(void)
 		cmocka_unit_test(cluster_crash),
 		cmocka_unit_test(cluster_by_hand),
 		cmocka_unit_test(replacement_of_a_hidden_master_has_no_known_cause),
+		cmocka_unit_test(replacement_of_a_restarted_master_is_not_manual),
 		cmocka_unit_test(cluster_named_first),
 		cmocka_unit_test(cluster_some_named_first),
 		cmocka_unit_test(cluster_one_leads_elsewhere),
