@@ -148,7 +148,7 @@ def never_advises_no_rewrite():
         d.nodes[2].call("CONFIG", "SET", "maxmemory", "1gb")
         expect(switch_over(d), 0)
         default, never = (d.run("--once", "--rewrite-config", policy).stdout for policy in ("try", "never"))
-        for phrase in "then CONFIG REWRITE", "directory writable", "file that it can write":
+        for phrase in "then CONFIG REWRITE", "directory writable", "a writable configuration file":
             assert phrase in default and phrase not in never, phrase
         assert "appendonly yes, then update the managed file" in never
 
