@@ -8,6 +8,11 @@ has_report() {
 	grep -q '^## Appendix' redoubt-mymaster-*.md
 }
 
+# The status line can show the recovery before the Sentinels have announced it.
+has_recorded_switch() {
+	redoubt --replay night.rec --events 2>/dev/null | grep -F +switch-master >/dev/null
+}
+
 scene_crash() {
 	local server
 	use_passwords
@@ -15,10 +20,11 @@ scene_crash() {
 	open_screen --record night.rec db1:26379
 	wait_screen 'failover ok' 90
 	kill_node db1:6379
-	wait_screen RECOVERED 90
+	wait_screen 'replaced db1' 90
+	wait_for 60 "the switch is recorded" has_recorded_switch
 	screen_keys w
 	wait_for 30 "the report is written" has_report
-	VARIES='Data:' example report
+	VARIES='Data:|At end:' example report
 	screen_keys q
 	wait_for 30 "redoubt has ended" screen_ended
 	example replay

@@ -43,7 +43,7 @@ scene_switchover() {
 	recorder=$!
 	example start-events
 	await_subscribers 3
-	example switchover
+	VARIES='connections are closed' example switchover # the old master may become read-only first
 	wait_for 60 "the event is printed" grep -q +switch-master events.txt
 	wait_for 60 "the event is printed as JSON" grep -q +switch-master events.json
 	await_example events

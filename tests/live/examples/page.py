@@ -31,6 +31,9 @@ MASKS = [
     (r"\b0 ?([kKMG]i?B|B|bytes?)\b", "SIZE"),
     (r"\b0[kM]\b", "0"),
     (r"no write had to wait|writes (were paused|waited) for DURATION", "PAUSE"),
+    (r"; writes waited DURATION", ""),
+    (r"\b(about|at least) (?=SIZE|DURATION|the last)", ""),
+    (r"; could lose SIZE|; a manual failover may pick another", ""),  # by the replicas' offsets at that moment
     (r"(\b0 \w+?)s\b", r"\1"),
     (r"[\s─━▁▂▃▄▅▆▇█├└]+", " "),
 ]
