@@ -85,7 +85,8 @@ static void lost_writes_options_are_validated(void **state)
 	(void)state;
 	PARSES("--give-back mymaster --yes h:1", NULL);
 	PARSES("--lost-writes --format json", NULL);
-	PARSES("--lost-writes --yes", "--yes: requires --switchover, --repair, --drain or --give-back");
+	PARSES("--lost-writes --yes",
+	       "--yes: requires --switchover, --repair, --drain or --give-back");
 	PARSES("--lost-writes --give-back a", "--give-back: cannot be used with --lost-writes");
 	PARSES("--give-back a --replay f",
 	       "--give-back: cannot be used with --replay, nothing is sent");
