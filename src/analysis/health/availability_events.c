@@ -20,8 +20,10 @@
 static int64_t replica_since_ms(const struct model *m, const struct group *g)
 {
 	const struct node *n = model_node(m, g->master_id);
+	/* A cluster's peers can name the new master before its own next reply. */
+	int64_t named_ms = max_i64(g->writes.since_ms, n->member ? n->member->claim_ms : 0);
 
-	return max_i64(g->writes.since_ms, max_i64(n->role_ms, n->link.since_ms));
+	return max_i64(named_ms, max_i64(n->role_ms, n->link.since_ms));
 }
 
 /* False for the causes that another event already reports. */

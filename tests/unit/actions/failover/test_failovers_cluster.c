@@ -136,6 +136,30 @@ static void replacement_of_a_restarted_master_is_not_manual(void **state)
 	world_end(&w);
 }
 
+/* The peers' replies can overtake one that the new master sent just before its promotion. */
+static void an_old_reply_of_the_new_master_is_no_refusal(void **state)
+{
+	struct world w = cluster_world();
+	(void)state;
+	w.now += 1000;
+	link_lost(&w, 7001);
+	for (int second = 0; second < 5; second++) {
+		tick(&w, 1000);
+		cluster_nodes(&w, 7002, BEFORE(",fail"));
+		info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100, "");
+	}
+	for (int port = 7002; port <= 7006; port++) {
+		if (port != 7004)
+			cluster_nodes(&w, port, AFTER(",fail"));
+		tick(&w, 100);
+	}
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100, "");
+	cluster_info(&w, 7004, true, 3);
+	tick(&w, 100);
+	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 0);
+	world_end(&w);
+}
+
 #define SWAPPED                                                                                    \
 	LINE_SLAVE(CID1, 7001, "", "", CID4, 7) LINE_MASTER(CID4, 7004, "", "", 7, " 0-5460") REST
 
@@ -439,6 +463,7 @@ int main(void)
 		cmocka_unit_test(cluster_by_hand),
 		cmocka_unit_test(replacement_of_a_hidden_master_has_no_known_cause),
 		cmocka_unit_test(replacement_of_a_restarted_master_is_not_manual),
+		cmocka_unit_test(an_old_reply_of_the_new_master_is_no_refusal),
 		cmocka_unit_test(cluster_named_first),
 		cmocka_unit_test(cluster_some_named_first),
 		cmocka_unit_test(cluster_one_leads_elsewhere),
