@@ -167,7 +167,7 @@ static void command_link_update(struct model *m, const struct observation *obs, 
 	/* A forwarded port acknowledges requests itself. */
 	if (n->link.cause == LINK_CAUSE_HUNG && model_is_seen_from_outside(m, n->deployment_id))
 		n->link.cause = LINK_CAUSE_OTHER;
-	/* It also closes the connection when only its tunnel has ended. */
+	/* A forwarded port closes the connection even if only its tunnel has ended. */
 	if (turned && n->link.state == LINK_LOST && node_dial(n)->port != n->addr.port)
 		n->link.was_reset = true;
 	if (turned && node_is_connected(n) && (before != PRESENCE_CLOSED || n->link.resumed_ms == m->now_ms))
