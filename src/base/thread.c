@@ -4,6 +4,9 @@
 
 #include "base/port.h"
 
+/* If these were blocked, a crash would skip the handler that restores the terminal. */
+static const int FAULTS[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL};
+
 bool thread_start(pthread_t *id, size_t stack_bytes, void *(*run)(void *), void *arg)
 {
 	pthread_attr_t attr;
@@ -17,6 +20,8 @@ bool thread_start(pthread_t *id, size_t stack_bytes, void *(*run)(void *), void 
 	if (stack_bytes > 0)
 		pthread_attr_setstacksize(&attr, stack_bytes);
 	sigfillset(&all);
+	for (size_t i = 0; i < sizeof(FAULTS) / sizeof(FAULTS[0]); i++)
+		sigdelset(&all, FAULTS[i]);
 	pthread_sigmask(SIG_SETMASK, &all, &before);
 	ok = pthread_create(id ? id : &unnamed, &attr, run, arg) == 0;
 	pthread_sigmask(SIG_SETMASK, &before, NULL);

@@ -10,6 +10,7 @@
 
 #include <ev.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdatomic.h>
 #include <time.h>
 
@@ -123,6 +124,26 @@ static void a_cancelled_job_outlives_the_loop(void **state)
 	assert_int_equal(t.done, 0);
 }
 
+static void read_signal_mask(void *mask)
+{
+	pthread_sigmask(SIG_SETMASK, NULL, mask);
+}
+
+/* A blocked fault would end the process without the handler that restores the terminal. */
+static void a_thread_takes_only_the_signals_of_its_own_crash(void **state)
+{
+	struct ev_loop *loop = ev_loop_new(0);
+	sigset_t mask;
+
+	(void)state;
+	assert_true(background_job_wait(background_job_start(loop, read_signal_mask, NULL, &mask),
+					TIMEOUT_MS));
+	assert_true(sigismember(&mask, SIGINT) && sigismember(&mask, SIGXFSZ));
+	assert_false(sigismember(&mask, SIGSEGV) || sigismember(&mask, SIGBUS));
+	assert_false(sigismember(&mask, SIGFPE) || sigismember(&mask, SIGILL));
+	ev_loop_destroy(loop);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -130,6 +151,7 @@ int main(void)
 	    cmocka_unit_test(blocked_job_does_not_delay_other_jobs),
 	    cmocka_unit_test(cancelling_an_ended_job_releases_it),
 	    cmocka_unit_test(a_cancelled_job_outlives_the_loop),
+	    cmocka_unit_test(a_thread_takes_only_the_signals_of_its_own_crash),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
