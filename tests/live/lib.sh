@@ -720,6 +720,11 @@ screen_history() {
 	tm capture-pane -p -S -
 }
 
+# For a failure's report. Without blank rows, a short excerpt of it still shows the notice of a dead pane.
+show_screen() {
+	screen_history | sed '/^ *$/d; s/^/# /'
+}
+
 screen_has() {
 	screen_text | grep -Eq -- "$1"
 }
@@ -748,14 +753,14 @@ answer() {
 # wait_screen REGEX [SECONDS]
 wait_screen() {
 	wait_for "${2:-30}" "screen shows /$1/" screen_has "$1" && compare_with_once screen && return
-	screen_text | sed 's/^/# /'
+	show_screen
 	return "$TIMED_OUT"
 }
 
 # wait_lacks REGEX [SECONDS]
 wait_lacks() {
 	wait_for "${2:-30}" "screen without /$1/" screen_lacks "$1" && return
-	screen_text | sed 's/^/# /'
+	show_screen
 	return "$TIMED_OUT"
 }
 
