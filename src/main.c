@@ -15,6 +15,7 @@
 #include "app/net/network.h"
 #include "config/options.h"
 #include "features/lost_writes/lost_writes.h"
+#include "tui/screen.h"
 #include "ui/ui.h"
 #include "features/server_logs/server_logs.h"
 
@@ -121,6 +122,8 @@ static int run_demo(const struct options *o)
 static int run(const struct options *o)
 {
 	raise_descriptor_limit();
+	if (o->mode == RUN_SCREEN || o->mode == RUN_DUMP)
+		screen_init_environment();
 	if (o->mode == RUN_KEPT)
 		return run_lost_writes(o);
 	if (o->mode == RUN_SCREEN && (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO)))

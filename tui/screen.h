@@ -38,6 +38,9 @@ struct screen_options {
 
 struct screen;
 
+/* Sets the variables that curses reads. Call it before any thread starts: setenv frees what another thread's getenv
+ * may be reading. */
+void screen_init_environment(void);
 /* NULL with a reason in err: not a terminal, no usable terminal description. Falls back to
  * xterm-256color, then vt100, when TERM is unknown here; screen_notice then says so. */
 struct screen *screen_open(const struct screen_options *opt, struct buf *err);

@@ -219,35 +219,15 @@ static SCREEN *newterm_without_signals(const char *term, FILE *out, FILE *in)
 	return made;
 }
 
-static void put_env(const char *name, const char *value)
+/* newterm sets the scrolling region at once, for a size that it cannot learn from a file. So what it wrote is
+ * dropped, and curses enters the screen again. */
+static void enter_with_size(struct screen *s, int width, int height)
 {
-	if (value)
-		setenv(name, value, 1);
-	else
-		unsetenv(name);
-}
-
-/* newterm sets the scrolling region at once, so it must know the size by then; without a terminal
- * of its own it takes that from the environment only. */
-static SCREEN *newterm_sized(const char *term, FILE *out, FILE *in, int width, int height)
-{
-	static const char *const names[2] = { "LINES", "COLUMNS" };
-	int sizes[2] = { height, width };
-	char *before[2], text[16];
-	SCREEN *made;
-
-	for (int i = 0; i < 2; i++) {
-		before[i] = mem_strdup(getenv(names[i]));
-		snprintf(text, sizeof(text), "%d", sizes[i]);
-		put_env(names[i], text);
-	}
-	use_env(TRUE);
-	made = newterm_without_signals(term, out, in);
-	for (int i = 0; i < 2; i++) {
-		put_env(names[i], before[i]);
-		free(before[i]);
-	}
-	return made;
+	resize_term(height, width);
+	endwin();
+	screen_drain_curses(s);
+	buf_reset(&s->unsent);
+	doupdate();
 }
 
 /* curses turns reports on and, at endwin, off; what they say is read in keys.c. */
@@ -259,6 +239,14 @@ bool screen_mouse_on(const struct screen *s)
 		return true; /* for tests: no terminal is asked */
 	mousemask(0, NULL);
 	return mousemask(all, NULL) != 0;
+}
+
+void screen_init_environment(void)
+{
+	setenv("NCURSES_NO_UTF8_ACS", "1", 1);
+	setenv("NCURSES_NO_PADDING", "1", 1); /* vt100's would be real NULs */
+	unsetenv("LINES"); /* only the terminal knows its size */
+	unsetenv("COLUMNS");
 }
 
 bool screen_open_curses(struct screen *s, int width, int height, struct buf *err)
@@ -274,15 +262,14 @@ bool screen_open_curses(struct screen *s, int width, int height, struct buf *err
 	term = choose_terminal(s, err);
 	if (!term)
 		return false;
-	setenv("NCURSES_NO_UTF8_ACS", "1", 1);
-	setenv("NCURSES_NO_PADDING", "1", 1); /* vt100's would be real NULs */
-	s->curses = newterm_sized(term, s->out, s->in, width, height);
+	s->curses = newterm_without_signals(term, s->out, s->in);
 	if (!s->curses) {
 		buf_addf(err, "curses can't drive the terminal type %s", term);
 		return false;
 	}
 	set_term(s->curses);
 	typeahead(-1); /* /dev/null is always readable: curses would put off every update */
+	enter_with_size(s, width, height);
 	/* One that can't be hidden is put where it is in nobody's way. */
 	leaveok(stdscr, curs_set(0) != ERR);
 	if (!s->no_color && has_colors() && start_color() == OK) {

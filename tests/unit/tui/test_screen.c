@@ -27,6 +27,8 @@
 #include "tui/keys.h"
 #include "tui/pane.h"
 
+extern char **environ;
+
 static struct screen *open_on_tty(void)
 {
 	struct screen_options opt = { .theme = headless_theme() };
@@ -134,6 +136,38 @@ static void test_terminal_is_given_back(void **state)
 	/* what an alternate screen that is none would leave before the prompt */
 	assert_int_equal(count_of(&p.output, "bottom"), 1);
 	assert_non_null(strstr(strstr(buf_str(&p.output), "bottom"), "\033[J"));
+	pty_end(&p);
+}
+
+/* Other threads may be reading the environment while the screen opens. */
+static void part_environment(void)
+{
+	static char *copy[512];
+	struct screen *s;
+
+	setenv("LINES", "7", 1);
+	screen_init_environment();
+	for (size_t i = 0; environ[i]; i++) {
+		CHECK(i < 511);
+		copy[i] = environ[i];
+	}
+	environ = copy; /* setenv would replace it */
+	s = open_on_tty();
+	show(s, "drawn");
+	screen_close(s);
+	CHECK(environ == copy);
+	say("done");
+}
+
+static void test_environment_is_left_alone(void **state)
+{
+	struct pty p;
+
+	(void)state;
+	pty_start(&p, "xterm-256color", part_environment);
+	pty_expect_last(&p, "done");
+	assert_int_equal(count_of(&p.output, "\033[1;30r"), 1);
+	assert_int_equal(count_of(&p.output, "\033[1;7r") + count_of(&p.output, "\033[1;24r"), 0);
 	pty_end(&p);
 }
 
@@ -559,8 +593,10 @@ static void test_not_a_terminal(void **state)
 
 static void part_vt100(void)
 {
-	struct screen *s = open_on_tty();
+	struct screen *s;
 
+	screen_init_environment();
+	s = open_on_tty();
 	CHECK(*screen_notice(s) == '\0');
 	show(s, "plain");
 	screen_close(s);
@@ -578,6 +614,7 @@ static void test_vt100(void **state)
 	assert_int_equal(count_of(&p.output, "plain"), 1);
 	assert_int_equal(count_of(&p.output, "[38;5"), 0);
 	assert_int_equal(count_of(&p.output, "[32"), 0);
+	assert_null(memchr(p.output.data, '\0', p.output.len)); /* no padding */
 	/* its cursor can't be hidden: it stands in the corner */
 	assert_int_equal(count_of(&p.output, "plain\033[30;80H"), 1);
 	pty_end(&p);
@@ -597,6 +634,7 @@ int main(void)
 		cmocka_unit_test(test_unknown_terminal_type),
 		cmocka_unit_test(test_not_a_terminal),
 		cmocka_unit_test(test_vt100),
+		cmocka_unit_test(test_environment_is_left_alone),
 		cmocka_unit_test(test_linux_console),
 	};
 
