@@ -67,6 +67,25 @@ replayed() {
 equal "the log has the beginning and the end of each" \
 	"+client-errors -client-errors +client-errors -client-errors +client-errors -client-errors" "$(replayed)"
 
+# --- redoubt's own denied commands --------------------------------------------------------------------
+
+denials() {
+	cli "$M" info errorstats | tr -d '\r' | sed -n 's/^errorstat_NOPERM:count=//p'
+}
+
+# denials_of_once TARGET: how many commands the master denies to one --once of a user with few permissions.
+denials_of_once() {
+	cli "$M" config resetstat >/dev/null
+	REDISCLI_AUTH=few-password "$REDOUBT" --once --no-history --user few "$1" >/dev/null 2>&1
+	denials
+}
+
+for port in "$M" "$R"; do
+	cli "$port" acl setuser few on '>few-password' +ping +info +pubsub >/dev/null
+done
+equal "a target's name causes no denials that redoubt would take for a client's" \
+	"$(denials_of_once "127.0.0.1:$M")" "$(denials_of_once "localhost:$M")"
+
 # --- a master's data --------------------------------------------------------------------------------
 
 start_node "$LONE" 'save 3600 1'

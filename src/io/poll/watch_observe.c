@@ -286,6 +286,9 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	}
 	watch_note_group_answer(e, q, tag, obs.answer);
 	topics = watch_give(w, &obs);
+	/* This is a second connection to a known server, and will be closed. Denials that nobody reads would count as a client's. */
+	if (q == ASK_INFO && model_node_resolve(w->config.model, e->id) != e->id)
+		return;
 	if (obs.question == ASK_INFO)
 		watch_note_version(e);
 	if (first && (q == ASK_INFO || (q == ASK_CLUSTER_NODES && e->mode == MODE_UNKNOWN)))
