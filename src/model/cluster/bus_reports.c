@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "model/cluster/cluster_store.h"
 
 #define IN_FLIGHT_MS 1500 /* a younger ping is not stored */
@@ -80,8 +81,9 @@ static int64_t age_of(int64_t stamp_ms, int64_t now_ms)
 	return now_ms - stamp_ms < AGE_MAX_MS ? now_ms - stamp_ms : AGE_MAX_MS;
 }
 
+/* The reply may have been written up to delay_ms before server_ms. */
 static void read_lines(const struct model *m, struct cluster *c, struct bus_report *r,
-		       const struct cluster_nodes_facts *f, int64_t server_ms)
+		       const struct cluster_nodes_facts *f, int64_t server_ms, int64_t delay_ms)
 {
 	r->oldest_pong_ms = m->now_ms;
 	for (size_t i = 0; i < f->count; i++) {
@@ -103,11 +105,14 @@ static void read_lines(const struct model *m, struct cluster *c, struct bus_repo
 		peer = node_by_key(m, "cluster:", line->id);
 		if (!peer)
 			continue;
+		/* The peer may have flagged it since, so only the wait until the request counts. */
+		int64_t proven_ms = is_flagged ? waited_ms : max_i64(waited_ms - delay_ms, 0);
+
 		*MEM_APPEND(r->pings, r->ping_count, r->ping_cap) =
 		    (struct bus_ping){.node_id = peer->id,
 				      .port = line->bus_port,
 				      .is_flagged = is_flagged,
-				      .sent_ms = m->now_ms - waited_ms};
+				      .sent_ms = m->now_ms - proven_ms};
 		if (peer->link.lost_ms == 0 && waited_ms > IN_FLIGHT_MS)
 			c->reports_wanted_ms = m->now_ms;
 	}
@@ -124,7 +129,8 @@ void bus_reports_record(const struct model *m, struct deployment *d, const struc
 	/* A repeated reply is not parsed, and a node that was reset pings nobody. */
 	if (obs->again || f->count < 2)
 		return;
-	read_lines(m, d->cluster, r, f, server_now_ms(m, by, f));
+	read_lines(m, d->cluster, r, f, server_now_ms(m, by, f),
+		   obs->sent_ms != 0 ? max_i64(m->now_ms - obs->sent_ms, 0) : 0);
 	mem_sort(r->pings, r->ping_count, sizeof(*r->pings), by_node);
 }
 

@@ -372,6 +372,38 @@ static void unflagged_master_is_not_down(void **state)
 	world_end(&w);
 }
 
+/* The peer wrote its reply 14 s after the ping, before it could flag the master. */
+static void late_reply_does_not_revive_a_dead_master(void **state)
+{
+	struct world w = cluster_world();
+	struct cluster_scratch scratch = {0};
+	struct cluster_nodes_facts facts = {0};
+	char text[400];
+
+	(void)state;
+	apply_config_reply(&w, 7001, "cluster-node-timeout", "15000");
+	link_refused(&w, 7003);
+	w.now += 14000;
+	infof(&w, id_at(&w, 7001),
+	      INFO_HEAD "server_time_usec:%lld\r\n# Replication\r\nrole:master\r\n", "cluster",
+	      7001, SERVER_MS * 1000);
+	snprintf(text, sizeof(text),
+		 LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460") CID3
+		 " " HOST ":7003@17003 master - %lld 0 3 disconnected 10923-16383\n",
+		 SERVER_MS - 14000);
+	assert_true(cluster_nodes_parse(&facts, &scratch, text, strlen(text)));
+	w.now += 4000;
+	struct observation reply = observe(&w, ASK_CLUSTER_NODES, id_at(&w, 7001));
+
+	reply.sent_ms -= 4000;
+	reply.u.cluster_nodes = &facts;
+	apply(&w, &reply);
+	assert_false(has_problem(&w, PROBLEM_ANNOUNCES_WRONG));
+	assert_true(node_is_down(w.m, node_at(&w, 7003)));
+	cluster_scratch_done(&scratch);
+	world_end(&w);
+}
+
 static void replica_dials_the_former_address(void **state)
 {
 	struct world w = cluster_world();
@@ -411,6 +443,7 @@ int main(void)
 	    cmocka_unit_test(no_replica_moves_to_a_wrong_address),
 	    cmocka_unit_test(master_announces_an_unreachable_host),
 	    cmocka_unit_test(unflagged_master_is_not_down),
+	    cmocka_unit_test(late_reply_does_not_revive_a_dead_master),
 	    cmocka_unit_test(replica_dials_the_former_address),
 	};
 
