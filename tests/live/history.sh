@@ -191,8 +191,9 @@ type_line "at $AFTER"
 check ":at finds the file that has the moment" wait_screen "$PAST" 30
 screen_keys Enter
 check "the server is selected there, whatever its number was" wait_screen "Node +127.0.0.1:$A" 30
-screen_keys 1
+screen_keys 5 # after a split vote, the dashboard's log has no room for the whole failover
 check "with what happened there" wait_screen "$(switch_row "$M" "$A")" 30
+screen_keys 1
 
 # The set goes on changing while one looks back.
 past_time() { screen_text | grep -oE "$PAST" | head -n 1; }
