@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "base/writer.h"
 
 json_t *value_number(int64_t value)
 {
@@ -85,6 +86,19 @@ void value_add(json_t *value, size_t flags, struct buf *out)
 {
 	json_dump_callback(value, add_chunk, out, flags | JSON_ENCODE_ANY | JSON_REAL_PRECISION(10));
 	json_decref(value);
+}
+
+/* json_dumpfd would make a system call for each token. */
+int value_write(json_t *value, int fd)
+{
+	struct buf text = BUF_INIT;
+	size_t done;
+
+	value_add(value, JSON_COMPACT, &text);
+	int error = writer_put(fd, &text, &done);
+
+	buf_free(&text);
+	return error;
 }
 
 void value_add_line(json_t *o, struct buf *out)

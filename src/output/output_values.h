@@ -20,6 +20,8 @@ json_t *value_age(int64_t now_ms, int64_t since_ms);
 json_t *value_time(int64_t wall_ms); /* ISO 8601 */
 /* Appends the value with these flags of jansson, and releases it. Real numbers have ten digits. */
 void value_add(json_t *value, size_t flags, struct buf *out);
+/* Writes the value to a file, and releases it. Returns 0 or errno. */
+int value_write(json_t *value, int fd);
 /* Appends o as one line, and releases it. */
 void value_add_line(json_t *o, struct buf *out);
 

@@ -1,6 +1,5 @@
 #include "app/history/family_store.h"
 
-#include <errno.h>
 #include <jansson.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -14,6 +13,7 @@
 #include "base/state_dir.h"
 #include "base/text.h"
 #include "model/replication/shared_history.h"
+#include "output/output_values.h"
 
 #define FILE_NAME      "/families.json"
 #define FILE_FORMAT    1
@@ -90,11 +90,7 @@ static int merge_changes(int fd, void *data)
 
 	for (void *i = json_object_iter(u->changes); i; i = json_object_iter_next(u->changes, i))
 		put_entry(servers, json_object_iter_key(i), json_object_iter_value(i));
-	json_t *root = json_pack("{si so}", "format", FILE_FORMAT, "servers", servers);
-	int error = json_dumpfd(root, fd, JSON_COMPACT) == 0 ? 0 : EIO;
-
-	json_decref(root);
-	return error;
+	return value_write(json_pack("{si so}", "format", FILE_FORMAT, "servers", servers), fd);
 }
 
 /* A failure is not reported, because a monitoring check often has no home. */

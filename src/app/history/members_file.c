@@ -1,6 +1,5 @@
 #include "app/history/members_file.h"
 
-#include <errno.h>
 #include <jansson.h>
 #include <limits.h>
 #include <string.h>
@@ -10,6 +9,7 @@
 #include "base/file_replace.h"
 #include "base/state_dir.h"
 #include "base/text.h"
+#include "output/output_values.h"
 
 #define FILE_NAME      "/members.json"
 #define FILE_FORMAT    1
@@ -108,8 +108,7 @@ struct update {
 static int fill(int fd, void *arg)
 {
 	const struct update *u = arg;
-	json_t *old = load_targets(u->path), *targets = json_object(), *root;
-	int error;
+	json_t *old = load_targets(u->path), *targets = json_object();
 
 	for (void *i = json_object_iter(old); i; i = json_object_iter_next(old, i))
 		if (!is_expired(json_object_iter_value(i), u->wall_ms))
@@ -118,11 +117,8 @@ static int fill(int fd, void *arg)
 	for (const struct known_members *l = u->lists; l < u->lists + u->count; l++)
 		if (l->count > 0)
 			json_object_set_new(targets, l->key, target_json(l));
-	root = json_pack("{si so}", "format", FILE_FORMAT, "targets", targets);
-	error = json_dumpfd(root, fd, JSON_COMPACT) == 0 ? 0 : EIO;
-	json_decref(root);
 	json_decref(old);
-	return error;
+	return value_write(json_pack("{si so}", "format", FILE_FORMAT, "targets", targets), fd);
 }
 
 void members_file_write(const struct known_members *lists, size_t count, int64_t wall_ms)
